@@ -76,12 +76,6 @@ function isComparable({ scenario }: LoadedScenario, trace: Trace): boolean {
   return !scenario.workload.some(hasGenerator) && !hasComparedStep(scenario) && trace.count <= CONTRAST_RECORDS_MAX;
 }
 
-function readTrials({ faults }: RunResult): Explanation["trials"] {
-  const marked = faults.filter(({ isNeeded }) => isNeeded !== undefined);
-  if (marked.length === 0) return undefined;
-  return Object.fromEntries(marked.map(({ id, isNeeded }) => [id, isNeeded === true ? "needed" : "unneeded"]));
-}
-
 async function addClusterParts(
   run: FinishedRun,
   findRelated: () => Related | undefined,
@@ -177,10 +171,7 @@ async function explainAsCluster(
     verdict !== undefined &&
     isStall(verdict);
   const run = { result, trace, control: needsControl ? await findControl(findRelated()) : undefined };
-  const trials = readTrials(result);
-  const explanation = explainCluster(run, result.explanation, trials);
-  const needsNone = trials !== undefined && !Object.values(trials).includes("needed");
-  return explanation && needsNone ? { ...explanation, failsWithoutFaults: true } : explanation;
+  return explainCluster(run, result.explanation);
 }
 
 async function addStatus(result: RunResult, signal: AbortSignal | undefined): Promise<RunResult> {
@@ -264,7 +255,7 @@ async function readCode(
   const { findSubject, listFacts } = await import("../explain/causes/list-facts.ts");
   const subject = findSubject(run);
   const { variables, steps } = (await runs.readCode(subject)) ?? {};
-  const facts = subject && steps ? listFacts(subject, steps) : [];
+  const facts = subject && steps ? listFacts(subject, steps, variables) : [];
   return { ...(variables && { variables }), ...(facts.length > 0 && { facts }) };
 }
 
@@ -282,8 +273,7 @@ async function explain(
   const { origins } = trace;
   if (origins === undefined) return undefined;
   const log = buildRequestLog({ result, trace });
-  const trials = readTrials(result);
-  const first = explainViolation({ result, log, origins, trials }, SHOWN);
+  const first = explainViolation({ result, log, origins }, SHOWN);
   const hasNumberedCall = first?.rows.some(({ type, number }) => type === "call" && number !== undefined) === true;
   const passing = hasNumberedCall && isComparable(related.loaded, trace) ? await findPassingRun(related) : undefined;
   if (first === undefined || passing === undefined) return first;
@@ -291,7 +281,7 @@ async function explain(
   const sources = { ...passing.trace.origins?.sources, ...origins.sources };
   const explanation =
     (first.pattern === undefined
-      ? explainViolation({ result, log, origins: { ...origins, sources }, calm, trials }, SHOWN)
+      ? explainViolation({ result, log, origins: { ...origins, sources }, calm }, SHOWN)
       : undefined) ?? first;
   const differences = compareAnswers(explanation, log, calm);
   return differences.length === 0

@@ -4,7 +4,7 @@ import { decodeRecords, findSecrets } from "../catalog/find-secrets.ts";
 import type { Contribution } from "../results/run-account.ts";
 import type { ContextLine } from "../results/cluster-explanation.ts";
 import { whySlice } from "../results/why/slice.ts";
-import type { WhyRecord, WhyRole, WhySlice } from "../results/why/why-slice.ts";
+import type { WhyRecord, WhyRole } from "../results/why/why-slice.ts";
 import { decodeRecord, truncate, type Decoder } from "../trace/decoder.ts";
 import type { TraceRecord } from "../trace/record.ts";
 import { recordText } from "../trace/text-trace.ts";
@@ -21,40 +21,30 @@ export function listCausalSteps({ result, trace, account }: FailedRun): Contribu
   const { decoders } = findRunCatalog(result);
   const { mask, maskValues } = findSecrets({ result, trace });
   const decoded = decodeRecords({ result, trace });
-  const slice = whySlice(trace, violation);
-  const records = withoutPast(trace, slice).filter(({ index }) => !isEndOfEventLoop(trace.record(index)));
-  const shown = (Object.keys(SHOWN) as WhyRole[])
-    .flatMap((role) => lastOf(records, role, violation.record))
-    .sort((a, b) => a.index - b.index);
-  const unlinked = new Set(slice.faults.filter(({ isOnTheWay }) => !isOnTheWay).map(({ id }) => id));
-  const isContext = ({ index }: WhyRecord): boolean => {
+  const slice = whySlice(trace, violation, account.neededFaults);
+  const records = slice.records.filter(({ index }) => !isEndOfEventLoop(trace.record(index)));
+  const readFault = ({ index }: WhyRecord): string | undefined => {
     const record = trace.record(index);
-    return record.kind === "fault" && unlinked.has(record.fault);
+    return record.kind === "fault" ? record.fault : undefined;
   };
+  const isNeeded = (one: WhyRecord): boolean => account.neededFaults.includes(readFault(one) ?? "");
+  const isUndecided = (one: WhyRecord): boolean =>
+    !isNeeded(one) && result.faults.some(({ id, isNeeded: own }) => id === readFault(one) && own === undefined);
+  const others = (["missing", "decisive"] as const).flatMap((role) => lastOf(records, role, violation.record));
   const describe = ({ index, because }: WhyRecord): ContextLine => ({
     time: trace.time(index),
     record: index,
     text: `${truncate(mask(textOf(decoded, index, decoders)), TEXT_MAX)}: ${maskValues(because)}.`,
   });
   return {
-    steps: shown.filter((one) => !isContext(one)).map((one) => ({ ...describe(one), marks: [] })),
-    context: shown.filter(isContext).map(describe),
+    steps: [...records.filter(isNeeded), ...others].map((one) => ({ ...describe(one), marks: [] })),
+    context: lastOf(records.filter(isUndecided), "fault", violation.record).map(describe),
   };
 }
 
 /** This timer precedes every natural exit, so it explains none. */
 function isEndOfEventLoop(record: TraceRecord): boolean {
   return record.kind === "timer" && record.name === "event loop is empty";
-}
-
-/** Where a fault was in force when the rule was broken, those that had ended are left to the report. */
-function withoutPast(trace: Trace, { records, faults }: WhySlice): readonly WhyRecord[] {
-  if (faults.every(({ isPast }) => isPast)) return records;
-  const past = new Set(faults.filter(({ isPast }) => isPast).map(({ id }) => id));
-  return records.filter(({ role, index }) => {
-    const record = role === "fault" ? trace.record(index) : undefined;
-    return record?.kind !== "fault" || !past.has(record.fault);
-  });
 }
 
 /** The last record of a role. For a fault it is the start record. The violation itself is printed above. */

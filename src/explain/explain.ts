@@ -22,7 +22,7 @@ import type { Column, Explanation } from "../results/explanation.ts";
 import type { Origins } from "../trace/origins.ts";
 import type { ErrorOutcome, RunResult } from "../results/result.ts";
 import { maskSecrets, type Disclosure } from "../text/secrets/masks.ts";
-import { listNeededFaults } from "../results/findings.ts";
+import { AUDITOR, listNeededFaults } from "../results/findings.ts";
 import type { Verdict, Violation } from "../results/verdict.ts";
 import { CONTEXT_HEADING, shortenUuids } from "../text/words.ts";
 import type { LoggedRequest, RequestLog } from "./request-log.ts";
@@ -30,7 +30,7 @@ import { describeBody, describeCall } from "./step-text.ts";
 import { findDamage, type ObservedDamage } from "./damage.ts";
 import { RelevanceRatings, lowerOf, RELEVANCE } from "./relevance.ts";
 import { cutExcerpts, noteMissingMap } from "./excerpts.ts";
-import { addInterruption, isAimedAt, listHits, isDuring, type FaultHit } from "./faults.ts";
+import { addInterruption, listHits, type FaultHit } from "./faults.ts";
 import { LETTERS, ExplanationWording } from "./wording.ts";
 import { diagnoseEarlyRead } from "./patterns/early-read.ts";
 import { findErrorNote, diagnoseFailure, diagnosePool } from "./patterns/failure.ts";
@@ -54,8 +54,6 @@ export interface ExplainedLog {
   readonly origins: Origins;
   /** The same seed without its faults, if that passes. It shows how an interrupted request would have gone on. */
   readonly calm?: RequestLog | undefined;
-  /** Default: those of the result's explanation. */
-  readonly trials?: Explanation["trials"];
 }
 
 /** Of equally relevant diagnoses, the first counts. */
@@ -85,8 +83,7 @@ function diagnoseRaceOfRivals(evidence: RunEvidence): Diagnosis | undefined {
 /** Describes the first violation of a run in its requests and lines. @returns `undefined` if no request bears on it. */
 export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Explanation | undefined {
   const { result, log, origins } = run;
-  const { trials = result.explanation?.trials } = run;
-  const diagnosed = diagnose(run, trials);
+  const diagnosed = diagnose(run);
   if (diagnosed === undefined) return undefined;
   const { verdict, violation, evidence, diagnosis, causes: hits, context } = diagnosed;
   const wording = new ExplanationWording(orderRequests(diagnosis, evidence.damage), log.places, disclosure);
@@ -128,7 +125,6 @@ export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Exp
     excerpts: disclosure.isBare ? [] : cutExcerpts(rows, origins.sources),
     ...(remedy !== undefined && { remedy }),
     ...(!disclosure.isBare && result.explanation?.contrast && { contrast: result.explanation.contrast }),
-    ...(trials && { trials }),
   };
 }
 
@@ -138,47 +134,30 @@ function namePackage({ place = "" }: ErrorOutcome): string[] {
   return name === undefined ? [] : [`The error comes from the package \`${name}\`, at \`${file}\`.`];
 }
 
-/** The ids of the faults around the violation's requests, of which only a run without each one can tell whether it is a cause. */
-export function listSuspects(run: ExplainedLog): string[] {
-  const { causes = [], context = [] } = diagnose(run, undefined) ?? {};
-  const isAlone = run.result.faults.filter(({ touched }) => touched > 0).length === 1;
-  const needed = listNeededFaults(run.result);
-  const suspects = [...(isAlone ? [] : causes), ...context.toReversed()];
-  return suspects.map(({ fault }) => fault.id).filter((id) => !needed.includes(id));
-}
-
 interface Diagnosed {
   readonly verdict: Verdict;
   readonly violation: Violation;
   readonly evidence: RunEvidence;
   readonly diagnosis: Diagnosis;
-  /** The faults that the failure needs, and those that started at one of its requests, unless it also comes without them. */
+  /** The faults that the failure needs. */
   readonly causes: readonly FaultHit[];
-  /** The other faults that acted on the nodes of its requests at their time. */
+  /** The faults of which no further run has shown whether it needs them. */
   readonly context: readonly FaultHit[];
 }
 
-function diagnose(run: ExplainedLog, trials: Explanation["trials"] = {}): Diagnosed | undefined {
+function diagnose(run: ExplainedLog): Diagnosed | undefined {
   const verdict = findMainVerdict(run.result);
   const violation = verdict?.violation;
   if (verdict === undefined || violation === undefined) return undefined;
   const whole = gatherEvidence(run, violation, findDamage(verdict, violation, run));
-  const evidence = { ...whole, hits: whole.hits.filter(({ fault }) => trials[fault.id] !== "unneeded") };
+  const evidence = { ...whole, hits: whole.hits.filter(({ fault }) => fault.isNeeded !== false) };
   const diagnosis = verdict.isAboutComponents === true ? diagnoseNamedSteps(evidence) : chooseDiagnosis(evidence);
   if (diagnosis === undefined) return undefined;
   const { requests } = diagnosis;
-  const needed = listNeededFaults(run.result);
-  const isCause = (hit: FaultHit): boolean =>
-    needed.includes(hit.fault.id) ||
-    trials[hit.fault.id] === "needed" ||
-    requests.some((request) => isAimedAt(hit, request));
-  const isNear = (hit: FaultHit): boolean =>
-    requests.some((request) => isDuring(hit, request) || isInForce(hit, request, violation.time));
-  const hits = whole.hits.map((hit) => addInterruption(hit, requests, run));
-  const causes = hits
-    .filter((hit) => trials[hit.fault.id] !== "unneeded" && isCause(hit))
-    .sort((a, b) => a.record - b.record);
-  const context = hits.filter((hit) => !causes.includes(hit) && isNear(hit));
+  const needed = run.result.account?.neededFaults ?? listNeededFaults(run.result);
+  const hits = evidence.hits.map((hit) => addInterruption(hit, requests, run));
+  const causes = hits.filter(({ fault }) => needed.includes(fault.id)).sort((a, b) => a.record - b.record);
+  const context = hits.filter((hit) => !causes.includes(hit));
   return { verdict, violation, evidence, diagnosis, causes, context };
 }
 
@@ -212,7 +191,12 @@ function listRows(
 function gatherEvidence(run: ExplainedLog, violation: Pick<Violation, "time">, given: ObservedDamage): RunEvidence {
   const { result, log, origins } = run;
   const members = new Set(result.nodes.flatMap(({ id }) => (isMember(result, id) ? id : [])));
-  const requests = log.requests.filter(({ node, time }) => members.has(node) && time <= violation.time);
+  const requests = log.requests.filter(
+    (request) =>
+      members.has(request.node) &&
+      request.time <= violation.time &&
+      (request.inbound?.call.from !== AUDITOR || members.has(AUDITOR) || given.requests.includes(request)),
+  );
   const error = findErrorNote({ damage: given, origins, log, requests });
   const damage = error === undefined ? given : { ...given, requests: [error.request] };
   const accesses = new AccessIndex(requests);
@@ -260,11 +244,6 @@ function markDamage({ damage, accesses, ratings }: RunEvidence, { requests, patt
   );
   const withId = requests.flatMap(({ steps }) => steps.filter((step) => ratings.hasId(step)).slice(0, 2));
   return [...named, ...writes, ...withId].map((step) => ({ step }));
-}
-
-/** True if the fault still acted on the request's node at the violation. A request that could not connect shows no server, so any node counts. */
-function isInForce({ fault: { stoppedAt, groups } }: FaultHit, { node, steps }: LoggedRequest, time: number): boolean {
-  return (stoppedAt < 0 || stoppedAt >= time) && (steps.length === 0 || groups.flat().includes(node));
 }
 
 function describeContested(

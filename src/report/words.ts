@@ -113,7 +113,7 @@ function describeTrials(trials: NonNullable<LaneFigure["trials"]>): string[] {
 
 /** A remark under the steps of a cluster's failure: which faults it needs, and what the picture has no room for. */
 export function describeOmitted({
-  omitted: { nodes, faults },
+  omitted: { nodes, faults, unneeded = 0 },
   steps,
   context = [],
   trials = [],
@@ -124,10 +124,11 @@ export function describeOmitted({
   const named = parts.filter((part) => part !== false);
   const remarks = [
     !hasFault && context.length === 0 && "No fault is involved.",
-    !hasFault && context.length > 0 && "No fault is shown to be a cause: no record links one to the violation.",
+    !hasFault && context.length > 0 && "No fault is shown to be a cause.",
     failsWithoutFaults === true && "A run without any fault fails too.",
     failsWithoutFaults === false && "A run without any fault has no such failure, so each of several may be enough.",
     ...describeTrials(trials),
+    hasFault && unneeded > 0 && `${plural(unneeded, "other fault")} ${unneeded === 1 ? "is" : "are"} not needed.`,
     named.length > 0 && `The timeline has ${named.join(" and ")}.`,
   ];
   return remarks.filter((remark) => remark !== false).join(" ") || undefined;

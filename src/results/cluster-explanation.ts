@@ -109,6 +109,10 @@ export interface AccountStep extends Moment, Claim {
   readonly marks: readonly Mark[];
   /** Set for the contradiction. */
   readonly isBad?: true;
+  /** The line of the project that ran in this step. */
+  readonly place?: SourceLine;
+  /** Set if it has no record of its own. `record` is then the last one before it. */
+  readonly isInCode?: true;
 }
 
 /** A line of the project that took part in a step. */
@@ -120,7 +124,7 @@ export interface CodeLine extends SourceLine {
   readonly isClock?: true;
 }
 
-/** A fault or a lost file that came before the violation, although nothing shows that it led to it. */
+/** A fault or a lost file before the violation, of which no further run has shown whether the failure needs it. */
 export interface ContextLine extends Moment {
   readonly text: string;
 }
@@ -138,7 +142,7 @@ export interface ClusterExplanation {
   readonly headline: string;
   /** Name of the rule whose violation it explains. */
   readonly rule: string;
-  /** Six at most, in the order of the run. */
+  /** In the order of the run. */
   readonly steps: readonly AccountStep[];
   /** The last few, in the order of the run. Absent in the results of versions before 0.7. */
   readonly context?: readonly ContextLine[];
@@ -151,8 +155,8 @@ export interface ClusterExplanation {
   /** Of a stall. */
   readonly chart?: WorkChart;
   readonly lanes: readonly Lane[];
-  /** Numbers of the nodes without a lane, and of the faults before the violation with neither a step nor a line of context. */
-  readonly omitted: { readonly nodes: number; readonly faults: number };
+  /** Numbers of the nodes without a lane, of the undecided faults without a line of context, and of the faults that the failure does not need. */
+  readonly omitted: { readonly nodes: number; readonly faults: number; readonly unneeded?: number };
   readonly code: readonly CodeLine[];
   /** The last lines of the node that broke the rule, and unusual output of the others. */
   readonly printed: readonly PrintedLine[];

@@ -19,7 +19,9 @@ export function describeCosts(metrics: Metrics): string[] {
   const { downtime, unserved, wait, recovery, "extra-delay": delay } = metrics;
   const tell = (measured: Measurement | undefined, describe: (own: Measurement) => string): string[] =>
     measured === undefined || measured.value === 0 ? [] : [describe(measured)];
-  const down = downtime === undefined ? [] : describeDowntime(downtime);
+  // Requests may fail on one node while the same work goes on elsewhere. "No work was down" would seem to deny that.
+  const isPartial = downtime?.value === 0 && [unserved, recovery].some((cost) => (cost?.value ?? 0) > 0);
+  const down = downtime === undefined || isPartial ? [] : describeDowntime(downtime);
   const isOnlyWait = isWaitedOut(metrics);
   return [
     ...tell(findOverlap(metrics), (own) => `${describeOverlap(own).replace(/^(two|both) /, capitalize)}.`),

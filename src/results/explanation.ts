@@ -77,7 +77,7 @@ export interface Explanation {
   readonly rule: { readonly name: string; readonly message: string; readonly time: Micros };
   readonly excerpts: readonly Excerpt[];
   readonly contrast?: Contrast;
-  /** For each fault that was left out of a further run, by its id: whether the failure then disappeared. */
+  /** Up to version 0.14, for each fault that was left out of a further run, by its id: whether the failure then disappeared. */
   readonly trials?: Readonly<Record<string, "needed" | "unneeded">> | undefined;
   /** The usual remedy for the pattern. */
   readonly remedy?: string;

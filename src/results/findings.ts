@@ -7,6 +7,9 @@ import { plural } from "../text/words.ts";
 /** The rule that is checked in every run. Alone it proves nothing about the purpose of the programs. */
 export const ALWAYS_JUDGED = "no-uncaught-exception";
 
+/** The name of the client with which Faultline audits the data of a cluster. */
+export const AUDITOR = "auditor";
+
 /** The rules that a process breaks by its end. */
 export const CRASH_RULES = [ALWAYS_JUDGED, "no-failed-exit"];
 

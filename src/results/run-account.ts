@@ -2,7 +2,7 @@ import type { SourceLine } from "../trace/origins.ts";
 import type { Micros } from "../trace/record.ts";
 import type { AccountStep, ClusterExplanation, CodeLine, ContextLine, Moment, Period } from "./cluster-explanation.ts";
 
-/** A few variables and states of the nodes at the moment of the failure, and the changes that led there. */
+/** A few variables and states of the nodes at the moment of the failure. */
 export interface Beliefs {
   readonly time: Micros;
   readonly nodes: readonly string[];
@@ -12,8 +12,8 @@ export interface Beliefs {
     readonly values: readonly string[];
     readonly odd: readonly string[];
   }[];
-  /** In the order of the run. */
-  readonly changes: readonly (ContextLine & { readonly place?: SourceLine })[];
+  /** Of versions 0.13 and 0.14: what the code did, which is now among the steps. */
+  readonly changes?: readonly (ContextLine & { readonly place?: SourceLine })[];
 }
 
 /** What one source knows about the main failure. */

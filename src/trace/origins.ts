@@ -120,12 +120,14 @@ export interface CodeFact {
   readonly node: string;
   /** Without the name of the node and the last period: `sets isLeader in elect()`. */
   readonly text: string;
-  /** Its `role` is the beginning of the text. */
+  /** Its `role` has a few words for that line. */
   readonly place?: SourceLine & { readonly code: string; readonly role: string };
   /** A variable that it names. */
   readonly path?: string;
-  /** A message that did not arrive. Its record is −1 if its connection never opened. */
-  readonly message?: { readonly to: string; readonly record: RecordId; readonly value: string };
+  /** Set if it only gives the line of a step that the records tell. */
+  readonly isAside?: true;
+  /** Set if its step should name the message that the node was handling. */
+  readonly isDecision?: true;
 }
 
 export interface Origins {

@@ -80,8 +80,6 @@ export interface Step {
   readonly holds: number;
   /** `undefined` for an object. Of an error: its code or its name. Only {@link StepLog.show} makes it fit to print. */
   readonly value: string | number | boolean | null | undefined;
-  /** Set if no node came here with this outcome before the first fault. */
-  isNew?: boolean;
   /** Of the beginning of a call: the last argument that its caller has passed. */
   caller?: Step | undefined;
   /** Of an argument: set if it went to a function of the project. */
@@ -92,10 +90,9 @@ export interface Step {
   held?: number;
   guard?: Step | undefined;
   path?: object | undefined;
-  /** Of a read: the write that it saw, the rhythm of such writes, and a later write of another value by another node. */
+  /** Of a read: the write that it saw, and the rhythm of such writes. */
   set?: Step;
   rhythm?: Pick<Rhythm, "count" | "longestGap">;
-  rival?: Step | undefined;
 }
 
 export interface StepLog {
@@ -103,8 +100,6 @@ export interface StepLog {
   readonly steps: readonly Step[];
   /** The calls of each function in each process. */
   readonly rhythms: readonly Rhythm[];
-  /** All functions that ran. */
-  readonly functions: readonly StepPlace[];
   /** Set if the log became full. */
   readonly fullAt: Micros | undefined;
   show(step: Step): string | undefined;

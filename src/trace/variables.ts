@@ -75,6 +75,11 @@ export function isClock(changes: readonly VariableChange[]): boolean {
   return changes.some(({ value }) => typeof value === "number" && (!Number.isInteger(value) || Math.abs(value) > 1e11));
 }
 
+/** `…>k114.value` for `entries>k114.value`. */
+export function shortenPath(path: string): string {
+  return path.replace(/^.+(?=>[^>]*$)/, "…");
+}
+
 export function isSizePath(path: string): boolean {
   return /\.(#?size|length)$/.test(path);
 }

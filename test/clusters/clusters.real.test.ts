@@ -44,9 +44,9 @@ describe.each(Object.entries(BROKEN_RULES))("%s", (name, rule) => {
       expect((await runScenario(fixed, { seed: "1" })).result.outcome).toBe("holds");
     });
 
-    it("has its faults, nodes and operations on the first screen, and no others", () => {
+    it("has its faults, nodes and operations on the first screen, and no others", async () => {
       expect(run.outcome).toBe("violated");
-      expectFirstScreen(run, FIRST_SCREENS[name]!);
+      await expectFirstScreen(run, FIRST_SCREENS[name]!);
     });
   });
 });
@@ -55,7 +55,7 @@ describe.each(Object.entries(BROKEN_RULES))("%s", (name, rule) => {
 it.runIf(process.env["FAULTLINE_COMMANDS"]?.includes("3.4.16"))(
   "the first screen of etcd 3.4.16 has the write that was not synced",
   async () => {
-    expectFirstScreen(await runFile("reports/samples/etcd-lost-write/etcd-lost-write.yaml", "7"), {
+    await expectFirstScreen(await runFile("reports/samples/etcd-lost-write/etcd-lost-write.yaml", "7"), {
       faults: ["crash"],
       operations: ["etcd write # ✓", "etcd write # ✓", "etcd read #, not #"],
       says: [/its last sync was at .*, before the write arrived, and it loses \d+ unsynced bytes/],

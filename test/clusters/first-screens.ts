@@ -17,8 +17,8 @@ export const FIRST_SCREENS: Readonly<Record<string, FirstScreen>> = {
   "stale-backup": {
     faults: ["partition"],
     operations: ["kv1 write # ✓", "kv1 write #, no ack", "kv1 read #", "kv2 read #, not #"],
-    messages: ["kv2 dropped"],
-    says: ['kv2 seems to take over from kv1: views prints "view 2: primary kv2'],
+    messages: ["kv2 dropped", "kv2 delivered"],
+    says: [/kv2 receives .*primary: "kv2".* from views, and sets \S*primary to kv2/],
   },
   "unsynced-decision": {
     faults: ["crash"],
@@ -27,12 +27,10 @@ export const FIRST_SCREENS: Readonly<Record<string, FirstScreen>> = {
     says: ['"commit" to shard1 but not to shard2', /loses \d+ unsynced bytes of log\.jsonl/, '"abort" to shard2'],
   },
   "wall-clock-lease": {
-    faults: ["partition"],
-    // No record shows that a node read its clock. Only a run without that fault can show that it matters.
-    context: ["The wall clock of n1 is off"],
+    faults: ["partition", "skew"],
     operations: ["n1 write # ✓", "n3 write # ✓", "n1 read #, not #"],
-    messages: ["n1 dropped", "n2 delivered"],
-    says: ["n3 seems to take over from n1"],
+    messages: ["n3 delivered", "n1 dropped", "n2 delivered"],
+    says: [/n3 receives .*"vote".* from n2, and sets leading\.ballot/, "leaseClock() < leading.leaseEnd is true"],
   },
   "zombie-delete": {
     faults: ["partition"],
@@ -40,7 +38,7 @@ export const FIRST_SCREENS: Readonly<Record<string, FirstScreen>> = {
     messages: ["n2 dropped", "n3 dropped"],
   },
   "lagging-successor": {
-    faults: ["partition", "crash"],
+    faults: ["partition"],
     operations: ["n2 write # ✓", "n2 write # ✓", "n3 read #, not #"],
     messages: ["n1 delivered", "n3 delivered"],
     says: ["n1 receives it, but n3 receives it only at", "n3 seems to take over from n2"],

@@ -5,7 +5,7 @@ import { explainCluster } from "../../src/explain/cluster/explain-cluster.ts";
 import { describeViolation } from "../../src/results/headline.ts";
 import { whySlice } from "../../src/results/why/slice.ts";
 import { runStack, type Ran } from "../packs/http/stack.ts";
-import { listMarks } from "./first-screen.ts";
+import { explainWithTrials, listMarks } from "./first-screen.ts";
 
 /** Each node sends heartbeats, and prints every other message as its term. */
 const createMember = (own: string): string => `import { createSocket } from "node:dgram";
@@ -35,10 +35,10 @@ it.each([
   ["delay", "links: [[n1, n2]], by: 2s, at: 550ms, for: 100ms"],
 ])("finds the %s of the message that broke the rule, among harmless delays on its link", async (kind, keys) => {
   const run = await runTerms(LATE_TERM, [`{ id: cause, kind: ${kind}, ${keys} }`, ...HARMLESS]);
-  const explanation = explainCluster(run)!;
+  const explanation = await explainWithTrials(run);
   expect(listMarks(explanation, "fault").map((mark) => mark.kind)).toEqual([kind]);
-  expect(explanation.steps.at(-2)?.text).toMatch(/^n2 receives "1" from n1, which was sent [\d.]+ s earlier/);
-  expect(explanation.context).toHaveLength(HARMLESS.length);
+  expect(explanation.steps.at(-2)?.text).toMatch(/^n2 receives "1" from n1, which was sent at 0\.6\d+ s/);
+  expect(explanation.omitted.unneeded).toBe(HARMLESS.length);
   const { faults } = whySlice(run.trace, run.result.verdicts.find(({ violation }) => violation)!.violation!);
   expect(faults.filter(({ isOnTheWay }) => isOnTheWay).map(({ id }) => id)).toEqual(["cause"]);
 });
@@ -72,7 +72,7 @@ it.each([
 it("links a restart after which a node contradicts itself, and not the restart of another node", async () => {
   const forgetful = 'at(0, "term 1"); if (me === "n2") at(500, "term 2");';
   const kills = ["{ kind: kill, node: n3, at: 700ms, for: 50ms }", "{ kind: kill, node: n2, at: 1s, for: 50ms }"];
-  const explanation = explainCluster(await runTerms(forgetful, kills))!;
+  const explanation = await explainWithTrials(await runTerms(forgetful, kills));
   expect(listMarks(explanation, "fault").map(({ text }) => text)).toEqual(["The process of n2 is killed"]);
 });
 
@@ -186,5 +186,5 @@ it("does not say that a node receives a write which arrives after it has closed 
 
 it("names the end of a leader if its successor lacks a write that no message shows", async () => {
   const run = await runPair({ encode: 'element < 10 ? element : "sealed"' }, "{ kind: kill, node: n1, at: 1s }");
-  expect(listMarks(explainCluster(run)!, "fault").map(({ kind }) => kind)).toEqual(["kill"]);
+  expect(listMarks(await explainWithTrials(run), "fault").map(({ kind }) => kind)).toEqual(["kill"]);
 });

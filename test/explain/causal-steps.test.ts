@@ -7,9 +7,11 @@ import { bullies } from "../results/why/planted-programs.ts";
 describe("the console's report of a violation", () => {
   it("says under it which fault, which missing message and which timer led to it", async () => {
     const { result, trace } = await runScenario(bullies, { seed: "1", keepTrace: true });
-    const lines = stripVTControlCharacters(consoleReport({ result, trace })).split("\n");
+    const faults = result.faults.map((fault) => ({ ...fault, isNeeded: true }));
+    expect(consoleReport({ result, trace })).toMatch(/Context, not shown to be a cause[^]*fault cut/);
+    const lines = stripVTControlCharacters(consoleReport({ result: { ...result, faults }, trace })).split("\n");
     expect(lines.filter((line) => /^ {2}\d {2}/.test(line))).toEqual([
-      "  1  2.000 s  fault cut (partition): this fault leads to the violation, and it was still active.",
+      "  1  2.000 s  fault cut (partition): the failure needs this fault, and it was still active.",
       expect.stringMatching(
         /^ {2}2 {2}2\.\d{3} s {2}n2 misses bully\.alive from n1: the fault "cut" dropped it, the last of \d lost messages/,
       ),

@@ -68,10 +68,10 @@ describe("the trail of a value", () => {
 
   it("ends at a message that was lost, which is a step with an arrow. The fix passes.", async () => {
     const { result, text } = await runStore(PARTITION, STORE.replace("setTimeout(send, 500, peer, change)", "{}"));
-    const step = result.account!.steps.find(({ marks }) => marks.some(({ type }) => type === "message"));
-    expect(step!.text).toMatch(
-      /^r(\d) (sends|tries to send) 7\d{6} in send\(\)\. It does not reach r(?!\1)\d in time\.$/,
-    );
+    const step = result.account!.steps.find(({ marks }) => marks[0]?.type === "message");
+    expect(step!.text).toMatch(/^r(\d) sends .* to r(?!\1)\d, which is dropped, and 7\d{6} never gets there\.$/);
+    expect(text).toMatch(/ It sends the answer 200 \{.*\}\.$/m);
+    expect(text).not.toContain("remedy");
     expect(text).toMatch(/code +\S*a\.mjs:11 /);
     const key = /GET \/kv\/(k\d+)/.exec(text)![1];
     expect(result.account!.beliefs!.rows.map(({ name }) => /k\d+/.exec(name)![0])).toSatisfy(
@@ -85,16 +85,26 @@ describe("the trail of a value", () => {
       '{ kind: crash, node: "random(2)", at: 5s, for: 1s }',
       STORE.replace("await file.sync();", ""),
     );
-    expect(text).toMatch(
-      /r\d writes 7\d{6} to a file in save\(\)\. After its restart, its code does not see it again\./,
-    );
+    expect(text).toMatch(/r\d loses [\d,]+ unsynced bytes of log/);
+    expect(text).toMatch(/r\d restarts without 7\d{6}, which it had in entries\./);
     expect(lines![0]).toBe(14);
   });
 
   it("ends at the condition that refused it, after the line that reads the wrong clock", async () => {
     const { text, lines } = await runStore('{ kind: step, node: "random(2)", at: 4s, by: -1m }', STORE);
-    expect(text).toMatch(/has 7\d{6} in hand, and keeps it in no variable: at < entries\.get\(key\)\?\.at is true/);
+    expect(text).toMatch(/does not store 7\d{6}: at < entries\.get\(key\)\?\.at is true/);
     expect(lines!.slice(0, 2)).toEqual([24, 6]);
+  });
+});
+
+describe("a node that has stopped taking in its messages", () => {
+  it("is said to receive the value, which its code never sees", async () => {
+    const deaf = STORE.replace(
+      '  if (request.method !== "GET") {',
+      '  if (request.method === "POST" && hasRestarted) return request.resume(), response.end();\n$&',
+    ).replace("createServer(async", "const hasRestarted = performance.timeOrigin > Date.UTC(2026, 0, 1, 0, 0, 1);\n$&");
+    const { text } = await runStore("{ kind: kill, node: r1, at: 2s, for: 100ms }", deaf);
+    expect(text).toMatch(/r1 receives 7\d{6} from r2, but its code never sees it\./);
   });
 });
 
@@ -153,13 +163,15 @@ async function work() {
   if (++rounds < 30) await new Promise((resolve) => setImmediate(resolve)).then(work);
 }
 createServer((_, response) => work().then(() => response.writeHead(500).end())).listen(8000);`;
-    const { text } = await explain(
+    const { trace } = await explain(
       `nodes: [{ run: a.mjs }]
 workload: [{ kind: http, target: "http://n1:8000", clients: 1, rate: 1/s, steps: [{ request: GET /, expect: 200 }] }]
 duration: 1s`,
       busy,
     );
-    expect(text).toMatch(/n1 has made more steps than the log holds\. It ends at 0\.\d+ s, and shows no cause\./);
+    expect(trace.origins!.facts!.map(({ text }) => text)).toEqual([
+      expect.stringMatching(/^has made more steps than the log holds\. It ends at 0\.\d+ s, and shows no cause$/),
+    ]);
   });
 });
 
@@ -178,7 +190,9 @@ setInterval(() => { try { assert(Date.now() - began < 3000 || ${condition}, "all
 
   it("says whether a run without any fault has it too", async () => {
     expect((await run("false")).text).toContain("A run without any fault fails too.");
-    expect((await run('readFileSync("starts").length === 1')).text).toContain("so each of several may be enough.");
+    expect((await run('readFileSync("starts").length === 1')).text).toMatch(
+      /The fault at 1\.000 s is needed: .* 1 other fault is not needed\./,
+    );
   });
 });
 
@@ -207,6 +221,7 @@ duration: 10s`;
       /n\d sends data to n\d for the last time before the failure\. Until the fault it did so at least every 2\d\d ms/,
     );
     expect(text).not.toContain("warmUp");
-    expect(text).toMatch(/runs beat\(\) for the last time .* This time answer === undefined is true\. +\S*a\.mjs:5/);
+    expect(text).toMatch(/runs beat\(\) for the last time .* This time answer === undefined is true\./);
+    expect(text).toMatch(/a\.mjs:5 /);
   });
 });

@@ -61,8 +61,8 @@ describe("a stale read behind a partition", () => {
     run = await explainCopy({ faults: CUT });
   });
 
-  it("names both operations, and the message that was dropped", () => {
-    const { headline } = expectFirstScreen(run, {
+  it("names both operations, and the message that was dropped", async () => {
+    const { headline } = await expectFirstScreen(run, {
       faults: ["partition"],
       operations: ['n1 write "one" ✓', 'n2 read "none", not "one"'],
       messages: ["n2 dropped"],
@@ -70,10 +70,9 @@ describe("a stale read behind a partition", () => {
     expect(headline).toBe('n2 returned "none" after a write of "one" was acknowledged');
   });
 
-  it("names the lines of the write, the message and the read, and skips the helper that they share", () => {
+  it("names the lines of the write and the read, and skips the helper that they share", () => {
     expect(run.result.clusterExplanation?.code.map(({ line, role }) => `${line} ${role}`)).toEqual([
       "9 n1 acknowledges the write",
-      "8 n1 sends the dropped message to n2",
       "6 n2 serves the read",
     ]);
   });
@@ -124,7 +123,7 @@ describe("a stale read behind a partition", () => {
 
 it("says that a write was never sent, and that no fault is involved", async () => {
   const run = await explainCopy({ env: '{ ALONE: "1" }' });
-  expectFirstScreen(run, {
+  await expectFirstScreen(run, {
     faults: [],
     operations: ['n1 write "one" ✓', 'n2 read "none", not "one"'],
     messages: ["n2 unsent"],
@@ -133,12 +132,15 @@ it("says that a write was never sent, and that no fault is involved", async () =
 });
 
 it("shows who had the write, and that a power loss came before any sync", async () => {
-  expectFirstScreen(await explainCopy({ faults: "{ kind: crash, node: n1, at: 500ms, for: 100ms }", readAt: "n1" }), {
-    faults: ["crash"],
-    operations: ['n1 write "one" ✓', 'n1 read "none", not "one"'],
-    messages: ["n2 delivered"],
-    says: ["n1 loses power (for 100 ms); it has never synced its disk"],
-  });
+  await expectFirstScreen(
+    await explainCopy({ faults: "{ kind: crash, node: n1, at: 500ms, for: 100ms }", readAt: "n1" }),
+    {
+      faults: ["crash"],
+      operations: ['n1 write "one" ✓', 'n1 read "none", not "one"'],
+      messages: ["n2 delivered"],
+      says: ["n1 loses power (for 100 ms); it has never synced its disk"],
+    },
+  );
 });
 
 it("keeps a value as text on the page", async () => {

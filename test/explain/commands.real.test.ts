@@ -69,14 +69,13 @@ describe.runIf(IS_SUPPORTED)("the crash of a cluster's member", () => {
     expect(printed).toMatch(/ 1 .* n2 crashes with "panic: no buffer", \d+ ms before its next crash\.\n +2 .*torn/);
   });
 
-  it("has a step for a fault without which it vanished once", async () => {
+  it("has no step for a fault that shrinking has not shown to be needed", async () => {
     const { result, trace } = await crash(PANIC, "faults: [{ id: a, kind: kill, node: n3, at: 1s }]");
     const scenario = { ...(result.scenario as object), found: { seed: "1", runsWithout: { a: 1 } } };
     expect(explainCluster({ result, trace })?.context).toHaveLength(1);
     expect(explainCluster({ result: { ...result, scenario }, trace })).toMatchObject({
-      steps: [{ time: 1_000_000 }, { isBad: true }],
-      context: [],
-      trials: [{ isNeeded: false }],
+      steps: [{ isBad: true }],
+      context: [{ time: 1_000_000 }],
     });
   });
 });

@@ -53,11 +53,9 @@ describe("the first screen of a finding", () => {
       { id: "aimed", kind: "skew", node: "api", offset: "3ms", at: { before: "api -> pay POST /charges" } },
       ...input.faults!,
     ];
-    const { lede, rows, trials } = await explainFailure({ ...input, faults }, input.found!.seed);
-    expect(trials).toEqual({ clock: "unneeded", aimed: "unneeded", "hold-1": "needed" });
-    expect(lede.filter((sentence) => sentence.includes("wall clock"))).toEqual([
-      expect.stringMatching(/^Context, not shown to be a cause: /),
-    ]);
+    const { lede, rows, result } = await explainFailure({ ...input, faults }, input.found!.seed);
+    expect(result.account!.neededFaults).toEqual(["hold-1"]);
+    expect(lede.filter((sentence) => sentence.includes("wall clock"))).toEqual([]);
     expect(rows.filter(({ type }) => type === "fault").map(({ text }) => text)).toEqual([
       expect.stringContaining("is delayed"),
     ]);

@@ -1,5 +1,5 @@
 import { expect } from "vitest";
-import { explainCluster } from "../../src/explain/cluster/explain-cluster.ts";
+import { explainRun } from "../../src/examine/explain-run.ts";
 import { show } from "../../src/history/phrases.ts";
 import type { ClusterExplanation, Mark } from "../../src/results/cluster-explanation.ts";
 import type { RunResult } from "../../src/results/result.ts";
@@ -9,8 +9,6 @@ import type { Trace } from "../../src/trace/trace.ts";
 export interface FirstScreen {
   /** Their kinds, in the order of their starts. */
   readonly faults: readonly string[];
-  /** The faults that no record links to the violation: a part of each line. */
-  readonly context?: readonly string[];
   /** `NODE LABEL` of each operation, with `#` for each number in the label. */
   readonly operations: readonly string[];
   /** `NODE FATE` of the contested write, for each other node. */
@@ -31,8 +29,13 @@ export function listMarks<Type extends Mark["type"]>(
   return steps.flatMap(({ marks }) => marks).filter((mark): mark is Mark & { type: Type } => mark.type === type);
 }
 
-export function expectFirstScreen(run: Run, expected: FirstScreen): ClusterExplanation {
-  const explanation = run.result.clusterExplanation ?? explainCluster(run)!;
+/** With the further runs that show which faults the failure needs. */
+export async function explainWithTrials(run: Run): Promise<ClusterExplanation> {
+  return run.result.clusterExplanation ?? (await explainRun(run)).result.clusterExplanation!;
+}
+
+export async function expectFirstScreen(run: Run, expected: FirstScreen): Promise<ClusterExplanation> {
+  const explanation = await explainWithTrials(run);
   const text = explanation.steps.map((step) => step.text).join("\n");
   const operations = listMarks(explanation, "operation").map(
     ({ node, text }) => `${node} ${text.replace(/\d+/g, "#")}`,
@@ -45,12 +48,12 @@ export function expectFirstScreen(run: Run, expected: FirstScreen): ClusterExpla
   };
   expect(shown, text).toEqual({
     faults: expected.faults,
-    context: (expected.context ?? []).map((part) => expect.stringContaining(part) as unknown),
+    context: [],
     operations: expected.operations.toSorted(),
     messages: expected.messages ?? [],
   });
   for (const part of expected.says ?? []) expect(text).toMatch(part);
-  expect(explanation.steps.length).toBeLessThanOrEqual(6);
+  expect(explanation.steps.length).toBeLessThanOrEqual(8);
 
   const cited = run.result.verdicts.find(({ checker }) => checker === explanation.rule)?.violation?.anomaly?.operations;
   for (const { value } of cited ?? []) if (typeof value !== "object") expect(text).toContain(show(value));

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { explainCluster } from "../../src/explain/cluster/explain-cluster.ts";
+import type { ClusterExplanation } from "../../src/results/cluster-explanation.ts";
 import type { FinishedRun } from "../../src/lab/run/run-once.ts";
 import type { ScenarioInput } from "../../src/lab/scenario/model.ts";
 import { runScenario } from "../../src/examine/examine.ts";
@@ -11,7 +11,7 @@ import { toLoadedScenario } from "../../src/examine/run-spec.ts";
 import { judgeViolations } from "../../src/runner/failures/judges.ts";
 import { shrinkFailure } from "../../src/search/shrink/finding.ts";
 import { IS_SUPPORTED } from "../hosts/threaded/installed.ts";
-import { listMarks } from "./first-screen.ts";
+import { explainWithTrials, listMarks } from "./first-screen.ts";
 import { longCount } from "../long-count.ts";
 
 const FOLDER = "./test/clusters";
@@ -56,8 +56,8 @@ async function findFailure(name: string) {
   throw new Error(`${name} does not fail with the added faults.`);
 }
 
-function expectOnlyRealCauses(run: Required<FinishedRun>): void {
-  const explanation = explainCluster(run)!;
+async function expectOnlyRealCauses(run: Required<FinishedRun>): Promise<ClusterExplanation> {
+  const explanation = await explainWithTrials(run);
   const text = [...explanation.steps, ...explanation.context!].map((line) => line.text).join("\n");
   const causes = listMarks(explanation, "fault").map(({ kind, periods }) => {
     const isMarked = ({ kind: own, startedAt }: (typeof run.result.faults)[number]): boolean =>
@@ -68,20 +68,20 @@ function expectOnlyRealCauses(run: Required<FinishedRun>): void {
     console.log(`${run.result.scenarioName}: ${causes.join(", ")}\n${text}`);
   expect(causes.length, text).toBeGreaterThan(0);
   for (const id of causes) expect(id, text).toMatch(/^(?!irrelevant)/);
+  return explanation;
 }
 
 async function expectAlsoAfterShrinking(name: string): Promise<void> {
   const { loaded, seed, run } = await findFailure(name);
-  expectOnlyRealCauses(run);
+  await expectOnlyRealCauses(run);
   const finding = await shrinkFailure(loaded, { seed, judge: judgeViolations, known: run, runs: SHRINK_RUNS });
-  expectOnlyRealCauses(finding!.run);
+  await expectOnlyRealCauses(finding!.run);
 }
 
 describe("five irrelevant faults", () => {
-  it(`are only context for ${IN_GATE}`, async () => {
+  it(`are marked as not needed for ${IN_GATE}`, async () => {
     const { run } = await findFailure(IN_GATE);
-    expectOnlyRealCauses(run);
-    expect(explainCluster(run)?.context?.length).toBeGreaterThanOrEqual(4);
+    expect((await expectOnlyRealCauses(run)).omitted.unneeded).toBeGreaterThanOrEqual(4);
   });
 
   it.for([IN_GATE, ...OTHERS].slice(0, longCount({ release: 4, full: 8 })))(

@@ -2,7 +2,7 @@ import { expect, it } from "vitest";
 import { orderSteps } from "../../src/results/account/order-steps.ts";
 
 function joinFirstTwo(secondTime: number) {
-  const later = [40, 41, 42, 43, 44].map((seconds) => ({
+  const later = [40, 41, 42, 43, 44, 45, 46].map((seconds) => ({
     time: seconds * 1e6,
     text: "A much longer step than those.",
   }));
@@ -10,7 +10,7 @@ function joinFirstTwo(secondTime: number) {
   return orderSteps(steps.map((step, record) => ({ ...step, record, marks: [] })))[0]!.text;
 }
 
-it("names the time of a step that it joins to a much earlier one", () => {
+it("names the time of a step that it joins to an earlier one", () => {
   expect(joinFirstTwo(30_672_000)).toBe("n1 is cut off. At 30.672 s: n2 is paused.");
-  expect(joinFirstTwo(3_002_000)).toBe("n1 is cut off. n2 is paused.");
+  expect(joinFirstTwo(3_000_200)).toBe("n1 is cut off. n2 is paused.");
 });

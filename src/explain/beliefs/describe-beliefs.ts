@@ -1,27 +1,26 @@
-// What did the nodes believe when the run failed? The table has only the states that the rule names, the variables of the facts in
-// `../causes`, and the entries of the failed key. Those facts are its sentences, and their lines come first in the account.
-import type { AccountStep, CodeLine, MessageMark } from "../../results/cluster-explanation.ts";
+// What did the nodes believe when the run failed? The table has only the states that the rule names, the variables that a step names,
+// and those that hold the contested value.
 import type { Beliefs, Contribution } from "../../results/run-account.ts";
-import { maskSecrets } from "../../text/secrets/masks.ts";
+import { isShortMark } from "../../text/marks.ts";
 import { shorten } from "../../text/words.ts";
 import type { CodeFact } from "../../trace/origins.ts";
 import type { Micros } from "../../trace/record.ts";
 import {
   findChangeAt,
   formatValue,
-  isSizePath,
   listOddNodes,
   OBJECT_TEXT,
   type VariableChange,
   type VariableLog,
   type VariableValue,
 } from "../../trace/variables.ts";
+import { findSubject } from "../causes/subject.ts";
+import { listFactLines, tellFact } from "../cluster/code-steps.ts";
 import type { FailedRun } from "../failed-run.ts";
 import { listStateChanges } from "./state-changes.ts";
 
 const ROWS_MAX = 3;
 const NODES_MAX = 5;
-const CODE_LINES_MAX = 3;
 const VALUE_MAX = 24;
 
 interface Row {
@@ -33,45 +32,30 @@ interface Row {
 export function describeBeliefs(run: FailedRun): Contribution | undefined {
   const { result, trace, account } = run;
   if (result.files === undefined || account.main.isAboutComponents === true) return undefined;
-  const facts = (trace.origins?.facts ?? []).map((fact) => ({
-    ...fact,
-    text: maskSecrets(`${fact.node} ${fact.text}`),
-  }));
+  const facts = trace.origins?.facts ?? [];
   const { time } = account.moment;
   const rows = listRows(run, facts).slice(0, ROWS_MAX);
-  if (rows.length === 0 && facts.length === 0) return undefined;
+  // A cluster has the facts among its steps already, and a table of requests has no place for them.
+  const untold = account.figure === "none" ? facts : [];
+  const told = { steps: untold.filter(({ isAside }) => isAside !== true).map(tellFact), code: listFactLines(untold) };
+  if (rows.length === 0) return told;
 
   const having = new Set(rows.flatMap(({ values }) => [...values.keys()]));
   const important = new Set([...account.main.violation.nodes, ...facts.map(({ node }) => node), ...having]);
   const chosen = [...important].filter((node) => having.has(node)).slice(0, NODES_MAX);
   const nodes = result.nodes.map(({ id }) => id).filter((node) => chosen.includes(node));
-  // The picture of a cluster has room for a message.
-  const isDrawn = ({ message }: CodeFact): boolean => account.figure === "lanes" && message !== undefined;
-  const steps = facts.filter((fact) => isDrawn(fact) && !hasArrow(account.steps, fact)).map(toStep);
   const beliefs: Beliefs = {
     time,
     nodes,
     rows: rows.map(({ name, values }) => ({
       name,
-      values: nodes.map((node) => shorten(formatValue(values.get(node)), VALUE_MAX)),
+      values: nodes.map((node) =>
+        shorten(formatValue(values.has(node) ? (values.get(node) ?? null) : undefined), VALUE_MAX),
+      ),
       odd: listOdd(values, account.main.violation.nodes).filter((node) => nodes.includes(node)),
     })),
-    changes: facts
-      .filter((fact) => !steps.some(({ text }) => text === `${fact.text}.`))
-      .map(({ time: at, record, text, place }) => ({
-        time: at,
-        record,
-        text: `${text}.`,
-        ...(place && { place: { file: place.file, line: place.line } }),
-      }))
-      .sort((a, b) => a.time - b.time || a.record - b.record),
   };
-  const code = facts.flatMap(({ place, node }): CodeLine[] =>
-    place ? [{ ...place, role: maskSecrets(`${node} ${place.role}`) }] : [],
-  );
-  // A wrong clock is evidence too, and no step shows it.
-  const clocks = account.code.filter(({ isClock }) => isClock);
-  return { steps, beliefs, code: [...clocks, ...code.slice(0, CODE_LINES_MAX)] };
+  return { ...told, beliefs };
 }
 
 function listRows({ result, trace, account }: FailedRun, facts: readonly CodeFact[]): Row[] {
@@ -83,9 +67,13 @@ function listRows({ result, trace, account }: FailedRun, facts: readonly CodeFac
   const families = new Set(words.split(/[^\w.>-]+/).map((word) => word.replace(/>.*|\.$/, "")));
   const states = listStateChanges(trace, { until: time, isWanted: (family) => families.has(family) });
   const { variables = { paths: {}, ends: {} } } = trace.origins ?? {};
-  const ofKey = Object.keys(variables.paths).filter(
-    (path) => key !== "" && !isSizePath(path) && path.split(/[.>]/).includes(key),
-  );
+  const { lost } = findSubject({ result, trace }) ?? {};
+  const isOfValue = ([path, changes]: [string, readonly VariableChange[]]): boolean =>
+    (!isShortMark(lost ?? "") || new RegExp(`[.>]${RegExp.escape(key)}(\\.value)?$`).test(path)) &&
+    changes.some(({ value }) => String(value) === lost);
+  const ofValue = Object.entries(variables.paths)
+    .filter(isOfValue)
+    .map(([path]) => path);
   const running = result.nodes.filter(({ id }) => !isDown(variables, { node: id, time }));
   const programs = new Map(running.map(({ id, program }) => [id, program]));
   const read = (log: Pick<VariableLog, "paths" | "ends">, paths: readonly string[]): Row[] =>
@@ -97,11 +85,13 @@ function listRows({ result, trace, account }: FailedRun, facts: readonly CodeFac
   const ofStates = read(states, Object.keys(states.paths));
   return [
     ...(ofStates.length > 1 ? ofStates.filter(differs) : ofStates),
+    ...read(variables, ofValue)
+      .filter((row) => differs(row) && row.values.values().some((value) => String(value) === lost))
+      .slice(0, 1),
     ...read(
       variables,
-      named.filter((path) => !ofKey.includes(path)),
-    ).filter(hasValue),
-    ...read(variables, ofKey).filter((row) => hasValue(row) && differs(row)),
+      named.filter((path) => !ofValue.includes(path)),
+    ).filter((row) => hasValue(row) && (differs(row) || row.values.size === 1)),
   ];
 }
 
@@ -136,28 +126,4 @@ function listOdd(given: Row["values"], named: readonly string[]): string[] {
   const isTheirs =
     own.length > 1 && own.length < values.size && new Set(alike).symmetricDifference(new Set(own)).size === 0;
   return isTheirs ? own : listOddNodes(values);
-}
-
-function hasArrow(steps: readonly AccountStep[], { node, message }: CodeFact): boolean {
-  return steps.some(({ marks }) =>
-    marks.some((mark) => mark.type === "message" && mark.sender === node && mark.node === message?.to),
-  );
-}
-
-function toStep({ time, record, node, text, message }: CodeFact): AccountStep {
-  const { to, value, record: sent } = message as NonNullable<CodeFact["message"]>;
-  const at = { time, record };
-  const evidence = { kind: "fact", records: [record] } as const;
-  const fate = sent < 0 ? "unsent" : "dropped";
-  const mark: MessageMark = {
-    type: "message",
-    sender: node,
-    node: to,
-    fate,
-    text: maskSecrets(value),
-    from: at,
-    to: at,
-    evidence,
-  };
-  return { ...at, text: `${text}.`, marks: [mark], evidence };
 }

@@ -1,38 +1,30 @@
-// The decision behind an answer or an assertion: the conditions on its way, against those of the time before the first fault.
+// The decision behind an answer or an assertion: the variables that its conditions read, and when those were set.
 import { formatSeconds } from "../../text/units.ts";
 import type { CodeFact } from "../../trace/origins.ts";
 import type { Micros } from "../../trace/record.ts";
 import { Holds, type Step } from "../../trace/steps.ts";
-import { formatLength } from "../diagnosis.ts";
+import type { VariableChange, VariableLog } from "../../trace/variables.ts";
 import type { StepReader } from "./step-reader.ts";
 import type { Operation } from "./subject.ts";
+import { isOfLeadership } from "./takeovers.ts";
 
 /** Earlier gaps that make a rhythm. */
 export const GAPS_MIN = 3;
 /** Something is overdue after this multiple of its longest gap. */
 export const OVERDUE = 2;
-const VARIABLES_MAX = 3;
+const VARIABLES_MAX = 2;
 
-export interface Decision {
-  /** A condition called a function whose result was new. */
-  readonly results: CodeFact[];
-  /** A condition read a variable that was out of date. */
-  readonly outdated: CodeFact[];
-  /** The code took a turn that it never took before the first fault. */
-  readonly turns: CodeFact[];
-}
-
-/** @param options.action  What the node does in this operation: `acknowledges the write`. */
-export function findDecision(
+/**
+ * A condition of an answer that read an old value, and the line that had set it. A value is old if its regular updates ended with a
+ * fault, or if another node has since changed its own idea of who leads.
+ */
+export function findOutdated(
   reader: StepReader,
   operation: Operation,
-  { action, faultStarts }: { readonly action: string; readonly faultStarts: readonly Micros[] },
-): Decision {
-  const steps = reader.listOperation(operation);
+  { faultStarts, variables }: { readonly faultStarts: readonly Micros[]; readonly variables: VariableLog | undefined },
+): CodeFact[] {
+  const steps = reader.listOperation(operation).filter(({ life }) => life.node === operation.answer.node);
   const tests = steps.filter(({ kind }) => kind === "test");
-  const say = (step: Step): string => (step.life.node === operation.answer.node ? `${action}:` : "decides:");
-  const tellTest = (test: Step, more = ""): CodeFact =>
-    reader.tell(test, `${say(test)} ${reader.describeTest(test)}{}${more}`);
   // The condition around a read, or else the next one of its function.
   const findTest = ({ index, call, cause }: Step): Step | undefined =>
     tests.find((test) => test.cause === cause && (test.from ?? 0) <= index && index < test.index) ??
@@ -44,32 +36,55 @@ export function findDecision(
       (read.set.holds & (Holds.lost | Holds.shown | Holds.key)) === 0 &&
       findTest(read) !== undefined,
   );
+  const isOvertaken = ({ set, life, time }: Step): boolean => {
+    const path = (set && reader.log.showPath(set)) ?? "";
+    const since = faultStarts.find((start) => start >= (set?.time ?? Infinity)) ?? Infinity;
+    const isLater = (change: VariableChange): boolean =>
+      change.node !== life.node && change.time > since && change.time < time;
+    return isOfLeadership(path) && variables?.paths[path]?.some(isLater) === true;
+  };
   const read =
-    old.findLast((one) => isOverdue(one) && endsWithFault(one, faultStarts)) ??
-    old.findLast(({ rival, value }) => rival !== undefined && value !== undefined);
-  const outdated = read ? [tellOldWrite(reader, read), tellTest(findTest(read) as Step)] : [];
-  const results = steps
-    .filter(
-      (step) => step.kind === "return" && step.isNew === true && step.place.name !== "" && findTest(step) !== undefined,
-    )
-    .slice(-1)
-    .map((result) => {
-      const value = reader.log.show(result) ?? "nothing";
-      const words = `${say(result)} ${result.place.owner}() gives ${value}, which it never did before the fault`;
-      return reader.tell(result, words);
-    });
-  const turns = steps
-    .filter(
-      ({ kind, isNew, call, value }) =>
-        isNew === true && ((kind === "catch" && value !== undefined) || (kind === "test" && !call.entry?.isNew)),
-    )
-    .reverse()
-    .map((turn) =>
-      turn.kind === "test"
-        ? tellTest(turn, ", as it never was before the fault")
-        : reader.tell(turn, `catches ${reader.log.show(turn) ?? "an error"}{}, and goes on`),
+    old.findLast(isOvertaken) ??
+    old.findLast(
+      (one) =>
+        one.index >= (findTest(one)?.from ?? 0) &&
+        one.value !== undefined &&
+        isOverdue(one) &&
+        endsWithFault(one, faultStarts),
     );
-  return { results, outdated, turns };
+  if (read?.set === undefined) return [];
+  const test = findTest(read) as Step;
+  const { name } = read.set.place;
+  const words = `finds that ${reader.describeTest(test)}{}. It has not changed ${read.place.text} since ${formatSeconds(read.set.time)}`;
+  return [
+    { ...reader.tell(read.set, `sets ${name}`), isAside: true },
+    reader.tell(test, words, `relies on ${read.place.text}`),
+  ];
+}
+
+/**
+ * The condition that found enough answers for an acknowledgement, and the function that gave its limit.
+ *
+ * @param holders  The number of nodes that had the write. A larger count is of something else.
+ */
+export function findCount(reader: StepReader, operation: Operation, holders: number): CodeFact[] {
+  const isCount = ({ place, value }: Step): boolean => /\.(length|size)$/.test(place.text) && Number(value) <= holders;
+  const count = reader
+    .listOperation(operation)
+    .filter(
+      ({ kind, life, cause }) => kind === "test" && life.node === operation.answer.node && cause !== operation.since,
+    )
+    .findLast(
+      (test) => /\.(length|size) (<|>=) [A-Za-z]/.test(test.place.text) && reader.listInside(test).some(isCount),
+    );
+  if (count === undefined) return [];
+  const inner = reader
+    .listInside(count)
+    .find(({ place }) => place.owner !== "" && count.place.text.includes(`${place.owner}(`));
+  return [
+    { ...reader.tell(count, `finds that ${reader.describeTest(count)}{}`, "counts the answers"), isDecision: true },
+    ...(inner ? [{ ...reader.tell(inner, "computes the limit"), isAside: true } as const] : []),
+  ];
 }
 
 /**
@@ -90,6 +105,7 @@ export function listLastWrites(reader: StepReader, operation: Operation, place: 
   const own = reads.filter((read) => read.place.line >= Number(line));
   const writes = new Set((own.length > 0 ? own : reads).map(({ set }) => set as Step));
   return [...writes]
+    .filter(({ value }) => value !== undefined)
     .sort((a, b) => b.index - a.index)
     .slice(0, VARIABLES_MAX)
     .map((write) => tellWrite(reader, write));
@@ -106,7 +122,8 @@ function tellWrite(reader: StepReader, write: Step): CodeFact {
   const value = reader.log.show(write);
   const action = value === undefined ? `changes ${place.name}` : `sets ${place.name} to ${value}`;
   const isGuarded = guard !== undefined && guard.place.line <= place.line && place.line <= guard.place.lastLine;
-  return reader.tell(write, `${action}{}${isGuarded ? `, after ${guard.place.text} was ${String(guard.value)}` : ""}`);
+  const reason = isGuarded ? `, after ${guard.place.text} was ${String(guard.value)}` : "";
+  return { ...reader.tell(write, `${action}{}${reason}`), isDecision: true };
 }
 
 function isOverdue({ rhythm, set, time }: Step): boolean {
@@ -116,12 +133,4 @@ function isOverdue({ rhythm, set, time }: Step): boolean {
 /** A variable also rests once the load has ended, which says nothing. */
 function endsWithFault({ rhythm, set, time }: Step, starts: readonly Micros[]): boolean {
   return starts.some((start) => Math.abs(start - (set?.time ?? time)) <= OVERDUE * (rhythm?.longestGap ?? 0));
-}
-
-function tellOldWrite(reader: StepReader, read: Step): CodeFact {
-  const { set = read, rhythm, rival = read } = read;
-  const words = isOverdue(read)
-    ? `${set.value === undefined ? "changes" : "sets"} ${set.place.name}{} for the last time before it reads it. Until the fault it did so at least every ${formatLength(rhythm?.longestGap ?? 0)}`
-    : `sets ${set.place.name} to ${reader.log.show(set) ?? "an object"}{}. ${rival.life.node} sets its own to ${reader.log.show(rival) ?? "an object"} at ${formatSeconds(rival.time)}`;
-  return reader.tell(set, words);
 }

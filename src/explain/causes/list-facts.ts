@@ -1,72 +1,64 @@
-// Start here. Which lines of the project led to a failure? Each answer is a fact that the steps of a repeated run prove.
+// Start here. What did the project's code do on the way to a failure? Each answer is a fact that the steps of a repeated run prove.
 //
 // Suppose that r3 acknowledges a write of 7000012, and that r1 later lacks it.
 //
 // 1. `subject.ts` reads that value, its key and both answers from the violation. The repeated run keeps the steps that bear on them.
-// 2. `trail.ts` looks for the value on r1, whose code has never seen it. So `lost-messages.ts` finds the send that was dropped.
-// 3. `decision.ts` looks at the conditions behind both answers, and `silences.ts` at what stopped with the fault, if the failure is a stall.
+// 2. `trail.ts` looks for the value on r1, and finds the line that replaced it by an older one.
+// 3. `takeovers.ts` finds the change of leader behind each answer, and `decision.ts` a condition that read an old value.
+// 4. If the failure is a stall, `silences.ts` finds what stopped with the fault.
 //
 // Nothing is rated. If no question has an answer, there is no fact.
 import { formatSeconds } from "../../text/units.ts";
 import type { CodeFact } from "../../trace/origins.ts";
 import type { Step, StepLog } from "../../trace/steps.ts";
-import { findDecision, findLastChange, listLastWrites } from "./decision.ts";
+import type { VariableLog } from "../../trace/variables.ts";
+import { findCount, findLastChange, findOutdated, listLastWrites } from "./decision.ts";
 import { listSilences } from "./silences.ts";
 import { StepReader } from "./step-reader.ts";
-import type { Operation, Subject } from "./subject.ts";
+import type { Subject } from "./subject.ts";
+import { listTakeovers } from "./takeovers.ts";
 import { Trail } from "./trail.ts";
 
 export { findSubject } from "./subject.ts";
 
-const FACTS_MAX = 4;
-
-/** The most telling first, and one for each function. */
-export function listFacts(subject: Subject, log: StepLog): CodeFact[] {
+/** The most telling first. */
+export function listFacts(subject: Subject, log: StepLog, variables?: VariableLog): CodeFact[] {
   if (log.fullAt !== undefined) {
     const text = `has made more steps than the log holds. It ends at ${formatSeconds(log.fullAt)}, and shows no cause`;
     const { time, record, life } = log.steps.at(-1) as Step;
     return [{ time, record, node: life.node, text }];
   }
   const reader = new StepReader(log);
-  const byFunction = Map.groupBy(ask(reader, subject), (fact) => {
-    const around = fact.place && reader.findFunction(fact.place);
-    return around === undefined ? (fact.place?.line ?? fact) : `${around.file} ${around.owner}`;
-  });
-  return [...byFunction.values()].slice(0, FACTS_MAX).map(([first]) => first as CodeFact);
-}
-
-function ask(reader: StepReader, subject: Subject): CodeFact[] {
   const { wrong, write, violation, faultStarts } = subject;
   const [answer] = wrong;
   if (answer === undefined) return listSilences(reader, subject);
-  const decisions = wrong.map((own) => findDecision(reader, own, { action: nameAction(own, subject), faultStarts }));
-  const ofWrite = write && findDecision(reader, write, { action: "acknowledges the write", faultStarts });
-  const all = [...decisions, ...(ofWrite ? [ofWrite] : [])];
-  const results = all.flatMap((one) => one.results);
-  const outdated = all.flatMap((one) => one.outdated);
-  const turns = all.flatMap((one) => one.turns.slice(0, 1));
+  const takeovers = variables === undefined ? [] : listChanges(reader, subject, variables);
+  const outdated =
+    wrong.map((own) => findOutdated(reader, own, { faultStarts, variables })).find(({ length }) => length > 0) ?? [];
   if (write !== undefined) {
-    const { ends, ways } = new Trail(reader, subject, answer).follow();
-    const [first, others] = ends.length > 0 ? [ends, []] : [ways.slice(0, 1), ways.slice(1)];
+    const { ends, ways, minority } = new Trail(reader, subject, answer).follow();
+    const count = minority === undefined ? [] : findCount(reader, write, minority);
     // A value that was only late leaves the question why a node has answered without it.
-    const ofAnswer = ends.length > 0 ? [] : decisions.flatMap((one) => one.outdated);
-    return [...first, ...results, ...ofAnswer, ...(ofWrite?.outdated ?? []), ...others, ...turns];
+    const isStale = ends.length === 0 && !takeovers.some(({ node }) => node === answer.answer.node);
+    return [...ends, ...count, ...ways, ...(isStale ? outdated : []), ...takeovers];
   }
+  const place = violation.facts?.["place"];
   const changes = wrong.flatMap((own) => {
-    const place = violation.facts?.["place"];
     if (typeof place === "string") return listLastWrites(reader, own, place);
     return own.answer.kind === "state" && own.answer.origin === "program" ? findLastChange(reader, own) : [];
   });
-  return [
-    ...changes,
-    ...results,
-    ...outdated,
-    ...turns,
-    ...(violation.facts?.isUnserved === true ? listSilences(reader, subject) : []),
-  ];
+  const silences = violation.facts?.isUnserved === true ? listSilences(reader, subject) : [];
+  const isNews = ({ time, node }: CodeFact): boolean => !changes.some((one) => one.time === time && one.node === node);
+  return [...changes, ...(typeof place === "string" ? [] : outdated), ...takeovers.filter(isNews), ...silences];
 }
 
-function nameAction({ answer }: Operation, { write }: Subject): string {
-  if (answer.kind !== "sent") return "gets there";
-  return write === undefined ? "answers" : "gives the wrong answer";
+/** The takeovers behind the wrong answers, and behind the write if another node has acknowledged it. */
+function listChanges(reader: StepReader, { wrong, write, faultAt }: Subject, variables: VariableLog): CodeFact[] {
+  const since = Math.max(faultAt, write?.answer.time ?? 0);
+  const ofAnswers = wrong.flatMap((own) =>
+    listTakeovers(reader, own, { variables, since, end: write ? "first" : "last" }),
+  );
+  const ofWrite =
+    write && ofAnswers.length === 0 ? listTakeovers(reader, write, { variables, since: faultAt, end: "last" }) : [];
+  return [...new Map([...ofAnswers, ...ofWrite].map((fact) => [`${fact.node} ${fact.time}`, fact])).values()];
 }

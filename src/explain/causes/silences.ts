@@ -9,7 +9,7 @@ import type { Subject } from "./subject.ts";
 
 type Beat = Pick<Rhythm, "count" | "longestGap">;
 
-/** A function whose last call took a new turn comes first, and then the earliest. A process that has ended is left out. */
+/** The earliest come first. A process that has ended is left out. */
 export function listSilences(reader: StepReader, subject: Subject): CodeFact[] {
   const { until, faultAt, violation } = subject;
   const { rhythms } = reader.log;
@@ -24,15 +24,14 @@ export function listSilences(reader: StepReader, subject: Subject): CodeFact[] {
   const alive = new Set(
     rhythms.filter(({ last }) => until - last.time < (until - faultAt) / 4).map(({ last }) => last.place),
   );
-  const hasTurned = ({ last }: Rhythm): number => Number(last.call.test?.isNew === true);
   const quiet = rhythms
     .filter(({ last }) => lives.get(last.life.node) === last.life && !alive.has(last.place))
     .filter((rhythm) => isQuiet(rhythm, rhythm.last.time))
-    .sort((a, b) => hasTurned(b) - hasTurned(a) || a.last.index - b.last.index);
+    .sort((a, b) => a.last.index - b.last.index);
   const functions = quiet.slice(0, 2).map(({ last, ...beat }) => {
     const { test } = last.call;
     const words = `runs ${last.place.name === "" ? "a callback{}" : `${last.place.name}()`} ${describe(beat)}`;
-    return test?.isNew === true
+    return test !== undefined
       ? reader.tell(test, `${words}. This time ${test.place.text} is ${String(test.value)}`)
       : reader.tell(last, words);
   });
@@ -57,6 +56,7 @@ function listLinks({ trace, members, faultAt, until }: Subject): Rhythm<SentReco
   for (const record of trace) {
     if (record.time > until) break;
     if (record.kind !== "sent" || !members.has(record.node) || !members.has(record.to)) continue;
+    if (record.node === record.to) continue;
     if ("sport" in record.message && !record.message["data"]) continue;
     const link = links.getOrInsertComputed(`${record.node} ${record.to}`, () => ({
       count: 0,

@@ -1,6 +1,6 @@
 // Questions to the log of steps that all kinds of facts ask, and the words for a step.
-import type { CodeFact, SourceLine } from "../../trace/origins.ts";
-import type { Step, StepCall, StepLog, StepPlace } from "../../trace/steps.ts";
+import type { CodeFact } from "../../trace/origins.ts";
+import type { Step, StepCall, StepLog } from "../../trace/steps.ts";
 import type { Operation } from "./subject.ts";
 
 const VALUES_MAX = 3;
@@ -43,35 +43,39 @@ export class StepReader {
 
   /** `at < newest is true (newest = 12)` */
   describeTest(test: Step): string {
-    const values = this.listInside(test).flatMap((read) => {
+    const inside = this.listInside(test);
+    // A condition that is only a variable has that value, such as "", and is no boolean.
+    const whole = inside.find(({ kind, place }) => kind === "read" && place.text === test.place.text);
+    const outcome =
+      (whole && this.log.show(whole)) ??
+      (/^[\w.#?]+$/.test(test.place.text) ? (test.value === true ? "truthy" : "falsy") : String(test.value));
+    const values = inside.flatMap((read) => {
       const isNews = read.kind === "read" && read.call === test.call && read.place.text !== test.place.text;
       const value = isNews ? this.log.show(read) : undefined;
       return value === undefined ? [] : `${read.place.text} = ${value}`;
     });
     const shown = [...new Set(values)].slice(0, VALUES_MAX);
-    return `${test.place.text} is ${String(test.value)}${shown.length > 0 ? ` (${shown.join(", ")})` : ""}`;
+    return `${test.place.text} is ${outcome}${shown.length > 0 ? ` (${shown.join(", ")})` : ""}`;
   }
 
-  /** @param words  `{}` stands for the function of the step. */
-  tell(step: Step, words: string): CodeFact {
-    const { time, record, life, place } = step;
+  /**
+   * @param words  `{}` stands for the function of the step.
+   * @param role  A few words for its line of code. Default: the first clause.
+   */
+  tell(step: Step, words: string, role = words.split(/\{\}|[:.,] /, 1).join("")): CodeFact {
+    const { time, record, life } = step;
+    const { file, line, owner, code } = step.place;
+    const name = owner === "" || owner === "closure" ? "" : ` in ${owner}()`;
+    const at = words.lastIndexOf("{}");
+    const text = at < 0 ? words : words.slice(0, at) + name + words.slice(at + 2);
     const path = this.log.showPath(step.set ?? step);
-    return { time, record, node: life.node, ...placeWords(words, place), ...(path !== undefined && { path }) };
+    return {
+      time,
+      record,
+      node: life.node,
+      text,
+      place: { file, line, code, role },
+      ...(path !== undefined && { path }),
+    };
   }
-
-  /** The innermost function that has this line. */
-  findFunction({ file, line }: SourceLine): StepPlace | undefined {
-    const around = this.log.functions.filter((one) => one.file === file && one.line <= line && line <= one.lastLine);
-    return around.sort((a, b) => a.lastLine - a.line - (b.lastLine - b.line))[0];
-  }
-}
-
-function placeWords(
-  words: string,
-  { file, line, owner, code }: Pick<StepPlace, "file" | "line" | "owner" | "code">,
-): Pick<CodeFact, "text" | "place"> {
-  const name = owner === "" || owner === "closure" ? "" : ` in ${owner}()`;
-  const at = words.lastIndexOf("{}");
-  const [role = ""] = words.split(/\{\}|[:.,] /, 1);
-  return { text: at < 0 ? words : words.slice(0, at) + name + words.slice(at + 2), place: { file, line, code, role } };
 }

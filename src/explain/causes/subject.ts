@@ -8,7 +8,7 @@ import type { Trace } from "../../trace/trace.ts";
 
 /** Records before an answer in which its request is sought. */
 const RECORDS_MAX = 20_000;
-const READS = ["read", "poll"];
+const READS = ["read", "poll", "dequeue", "drain"];
 
 /** The work of the members that led to one answer, one change of a state, or one assertion. */
 export interface Operation {
@@ -22,6 +22,9 @@ export interface Operation {
 export interface Subject extends Inquiry {
   readonly trace: Trace;
   readonly members: ReadonlySet<string>;
+  /** By member. */
+  readonly programs: ReadonlyMap<string, string>;
+  readonly checker: string;
   readonly violation: Violation;
   readonly faultStarts: readonly Micros[];
   /** The one at which the rule fails comes first. */
@@ -43,7 +46,7 @@ export function findSubject({
   readonly result: RunResult;
   readonly trace: Trace;
 }): Subject | undefined {
-  const main = findMainVerdict(result)?.violation;
+  const { checker = "", violation: main } = findMainVerdict(result) ?? {};
   // An assertion that nobody catches is also a crash, and knows its line.
   const assertion = result.verdicts.find(({ violation: own }) => own?.time === main?.time && own?.facts?.["place"]);
   const violation = assertion?.violation ?? main;
@@ -54,10 +57,14 @@ export function findSubject({
   const wrong = [...new Set(records)].flatMap(find);
   const [write] = find(acknowledged);
   const operations = [...wrong, ...(write ? [write] : [])];
-  const starts = result.faults.flatMap(({ touched, startedAt }) => (touched > 0 && startedAt > 0 ? startedAt : []));
+  const starts = result.faults.flatMap(({ touched, startedAt, isNeeded }) =>
+    touched > 0 && startedAt > 0 && isNeeded !== false ? startedAt : [],
+  );
   return {
     trace,
     members,
+    programs: new Map(result.nodes.flatMap(({ id, program }) => (members.has(id) ? [[id, program]] : []))),
+    checker,
     violation,
     wrong,
     write,
@@ -67,7 +74,7 @@ export function findSubject({
     field: findField(write && trace.record(write.since), lost ?? shown),
     since: write?.since ?? trace.count,
     windows: operations.map(({ since, answer }) => [since, answer.id]),
-    faultStarts: starts,
+    faultStarts: starts.sort((a, b) => a - b),
     faultAt: Math.min(...starts),
     until: Math.max(violation.time, ...operations.map(({ answer }) => answer.time)),
   };
@@ -110,13 +117,16 @@ function findField(request: TraceRecord | undefined, value = ""): string {
   return (other === undefined ? match?.[1] : undefined) ?? "value";
 }
 
-function findLastRecord(trace: Trace, { node, time }: { readonly node: string; readonly time: Micros }): RecordId {
+export function findLastRecord(
+  trace: Trace,
+  { node, time }: { readonly node: string; readonly time: Micros },
+): RecordId {
   let id = trace.count - 1;
   while (id >= 0 && (trace.time(id) > time || trace.record(id).node !== node)) id--;
   return id;
 }
 
-function findOperation(id: RecordId, { trace, members }: Pick<Subject, "trace" | "members">): Operation[] {
+export function findOperation(id: RecordId, { trace, members }: Pick<Subject, "trace" | "members">): Operation[] {
   const read = (record: RecordId): TraceRecord | undefined =>
     record >= 0 && record < trace.count ? trace.record(record) : undefined;
   let answer = read(id);

@@ -1,19 +1,22 @@
 // The trail of a value: where the acknowledged write ended on the nodes that the wrong answer asked. A write *removed* it, a *restart*
-// lost it, the node had it and *refused* it, or it *never arrived*.
+// lost it, the node had it and *refused* it, or its code *ignored* the message.
+import { PROMISE_WORDS } from "../../results/promises.ts";
+import { createMarkPattern } from "../../text/marks.ts";
 import type { CodeFact } from "../../trace/origins.ts";
-import type { Micros } from "../../trace/record.ts";
+import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
 import { Holds, type Life, type Step } from "../../trace/steps.ts";
-import { findLostMessages } from "./lost-messages.ts";
+import { hasToken, readText } from "../cluster/value-search.ts";
 import type { StepReader } from "./step-reader.ts";
 import type { Operation, Subject } from "./subject.ts";
-
-const FILE_WRITE = /(^|\.)(append|write)(File|v)?(Sync)?$/;
+import { isOfLeadership } from "./takeovers.ts";
 
 export interface TrailFacts {
   /** The value was on a node that the answer asked. */
   readonly ends: CodeFact[];
-  /** It was on its way there. */
+  /** It reached no other node. */
   readonly ways: CodeFact[];
+  /** The number of nodes that had it at its acknowledgement, if most of those with the same code had not. */
+  readonly minority?: number | undefined;
 }
 
 export class Trail {
@@ -33,8 +36,12 @@ export class Trail {
     this.#value = subject.lost ?? `the change of ${subject.key ?? "the entry"}`;
     this.#asking = reader.listOperation(wrong);
     const bits = this.#bit | Holds.shown;
+    // A client that asks for the value has it in its request, and brings it nowhere.
     this.#seen = reader.log.steps.filter(
-      ({ record, holds, held = 0 }) => record < wrong.since && (holds | held) & bits,
+      (step) =>
+        step.record < wrong.since &&
+        (step.holds | (step.held ?? 0)) & bits &&
+        (isStored(step) || !this.#isOfClient(step)),
     );
   }
 
@@ -50,20 +57,31 @@ export class Trail {
     const asked = new Set(first.map(({ life }) => life));
     if (lost === undefined) {
       const ends = [...asked].flatMap((life) => (shown === undefined ? [] : this.#findReturn(life)));
-      return {
-        ends: ends.length > 0 ? ends : holders.slice(-1).flatMap((read) => this.#findLastChange(read)),
-        ways: [],
-      };
+      return { ends, ways: [] };
     }
     const stories = [...asked].map((life) => this.#findEnd(life)).filter(({ length }) => length > 0);
-    const ends = stories.sort(([a], [b]) => (a?.time ?? 0) - (b?.time ?? 0)).flat();
-    const unreached = [...asked]
-      .map(({ node }) => node)
-      .filter((node) => !this.#seen.some((step) => this.#has(step, node)));
-    const [send = [], ...others] = findLostMessages(this.#reader, this.#subject, unreached);
-    const alone = findLoneAcknowledgement(this.#reader, this.#subject, ends[0]?.time ?? 0);
-    if (ends.length > 0) return { ends: [...ends.slice(0, 1), ...alone.slice(0, 1), ...ends.slice(1)], ways: [] };
-    return { ends, ways: [send, ...alone, ...others].flat() };
+    const [earliest = []] = stories.sort(([a], [b]) => (a?.time ?? 0) - (b?.time ?? 0));
+    const ends = earliest.length > 0 ? earliest : [...asked].flatMap((life) => this.#findReturn(life));
+    const minority = this.#countMinority();
+    const isAlone = minority === 1 && this.#subject.checker !== PROMISE_WORDS.agree.rule;
+    const alone = isAlone ? findLoneAcknowledgement(this.#reader, this.#subject, ends[0]?.time ?? 0) : [];
+    return { ends, ways: alone, minority };
+  }
+
+  #countMinority(): number | undefined {
+    const { write, wrong, programs } = this.#subject;
+    const { node = "", id = Infinity } = write?.answer ?? {};
+    const alike = [...programs.keys()].filter((other) => programs.get(other) === programs.get(node));
+    const { length } = alike.filter((other) => this.#seen.some((step) => step.record < id && this.#has(step, other)));
+    const isKnown = id < (wrong[0]?.since ?? 0);
+    return isKnown && 2 * length < alike.length ? length : undefined;
+  }
+
+  /** True for a step in the handling of a client's request, other than the write itself. */
+  #isOfClient({ cause }: Step): boolean {
+    const { write, trace, members } = this.#subject;
+    const request = cause > (write?.answer.id ?? Infinity) ? trace.record(cause) : undefined;
+    return request?.kind === "delivered" && !members.has(request.from);
   }
 
   #has({ life, holds }: Step, node: string): boolean {
@@ -76,14 +94,32 @@ export class Trail {
     const removal = this.#findRemoval(life, stores);
     if (removal.length > 0) return removal;
     if (stores.some((store) => this.#isRead(store))) return [];
-    return own.length > 0 ? this.#findRefusal(own, stores) : this.#findRestart(life);
+    if (own.length > 0) return this.#findRefusal(own);
+    return this.#seen.some((step) => this.#has(step, life.node)) ? this.#findRestart(life) : this.#findIgnored(life);
   }
 
-  /** True if the wrong answer has read the variable that a step has changed. */
-  #isRead({ place, life }: Step): boolean {
+  /** For a node that has stopped taking in its messages, as when it has removed a listener. */
+  #findIgnored({ node, startedAt }: Life): CodeFact[] {
+    const { trace, members, since, wrong, field } = this.#subject;
+    const pattern = createMarkPattern(this.#value, field);
+    for (let id = since; id < (wrong[0]?.since ?? 0); id++) {
+      const own = trace.record(id);
+      if (own.kind !== "delivered" || own.node !== node || own.time < startedAt || !members.has(own.from)) continue;
+      const text = `receives ${this.#value} from ${own.from}, but its code never sees it`;
+      if (pattern.test(readText(own))) return [{ time: own.time, record: id, node, text }];
+    }
+    return [];
+  }
+
+  /** True if the wrong answer has read the variable that a step has changed. @param bits  What that read must have held. */
+  #isRead({ place, life }: Step, bits = 0): boolean {
     const name = nameRoot(place.name);
     return this.#asking.some(
-      (step) => step.life === life && step.kind === "read" && nameRoot(step.place.name) === name,
+      (step) =>
+        step.life === life &&
+        step.kind === "read" &&
+        nameRoot(step.place.name) === name &&
+        (bits === 0 || (step.holds & bits) !== 0),
     );
   }
 
@@ -101,9 +137,7 @@ export class Trail {
         !stores.some((one) => one.index > index && nameRoot(one.place.name) === nameRoot(place.name)),
     );
     // An entry may leave a queue for the place from which answers come.
-    const removal =
-      lasting.findLast((step) => this.#isRead(step)) ??
-      (stores.some((one) => this.#isRead(one)) ? undefined : lasting.at(-1));
+    const removal = lasting.findLast((step) => this.#isRead(step));
     if (removal === undefined) return [];
     if (shown !== undefined && !(removal.holds & Holds.shown)) {
       const returned = this.#findReturn(life, removal.index);
@@ -111,7 +145,7 @@ export class Trail {
     }
     const action =
       removal.holds & Holds.shown ? `replaces ${this.#value} by ${shown} in` : `removes ${this.#value} from`;
-    return [this.#reader.tell(removal, `${action} ${removal.place.name}{}`), ...this.#tellReasons(removal)];
+    return this.#tellChange(removal, `${action} ${removal.place.name}{}`);
   }
 
   /** The write that has stored the shown value again, or a second time. */
@@ -119,96 +153,87 @@ export class Trail {
     const stores = this.#seen.filter(
       (step) => step.life === life && step.index > after && isStored(step) && step.holds & Holds.shown,
     );
-    const store = stores.findLast((step) => this.#isRead(step)) ?? stores.at(-1);
+    const store =
+      this.#subject.lost === undefined
+        ? (stores.findLast((step) => this.#isRead(step)) ?? stores.at(-1))
+        : stores.findLast((step) => this.#isRead(step, Holds.key | Holds.shown) && this.#isOnOldMessage(step));
     if (store === undefined) return [];
     const isAgain = stores.some(({ place, index }) => index < store.index && place === store.place);
     const words = `puts ${this.#subject.shown}${isAgain ? " again" : ""} into ${store.place.name}{}`;
-    return [this.#reader.tell(store, words), ...this.#tellReasons(store)];
+    return this.#tellChange(store, words);
   }
 
-  #findLastChange({ set }: Step): CodeFact[] {
-    return set === undefined || set.record < this.#subject.since
-      ? []
-      : [this.#reader.tell(set, `last changes ${this.#subject.key} in ${set.place.name}{}`)];
+  /** True for a step on a member's message that has the shown value, and that changes an entry of the failed key to it. */
+  #isOnOldMessage({ cause, holds, held = 0 }: Step): boolean {
+    const { trace, members, shown = "" } = this.#subject;
+    const message = cause < 0 ? undefined : trace.record(cause);
+    const isChange = (holds & Holds.key) !== 0 && (held & Holds.shown) === 0;
+    return isChange && message?.kind === "delivered" && members.has(message.from) && hasToken(message, shown);
   }
 
-  /** The call that led to a write, and the conditions on its way there. A function that has returned before is not on that way. */
-  #tellReasons(write: Step): CodeFact[] {
+  /** With the call that led to it, since the function that changes a table seldom decides to. */
+  #tellChange(write: Step, words: string): CodeFact[] {
     const callers = this.#reader.listCallers(write);
-    const way = new Set([write, ...callers].map(({ call }) => call));
-    const before = this.#reader.listEvent(write).filter(({ index, call }) => index < write.index && way.has(call));
     const caller = callers.find(({ place }) => place.file !== write.place.file) ?? callers[0];
     return [
-      ...(caller ? [this.#reader.tell(caller, `calls ${caller.place.name}() for that{}`)] : []),
-      ...this.#listReasons(before).map((test) =>
-        this.#reader.tell(test, `finds on its way there: ${this.#reader.describeTest(test)}{}`),
-      ),
+      { ...this.#reader.tell(write, words), isDecision: true },
+      ...(caller
+        ? [{ ...this.#reader.tell(caller, `calls ${caller.place.name}() for that`), isAside: true } as const]
+        : []),
     ];
   }
 
-  /** The last condition that looked at the value or its key, and the last one with an outcome that was new since the fault. */
-  #listReasons(steps: readonly Step[]): Step[] {
-    const bits = Holds.lost | Holds.shown | Holds.key;
-    const tests = steps.filter(({ kind }) => kind === "test");
-    const isAbout = (test: Step): boolean =>
-      ((test.call.entry?.holds ?? 0) & bits) !== 0 || this.#reader.listInside(test).some(({ holds }) => holds & bits);
-    const about = tests.filter(isAbout);
-    const found = [about.findLast(({ isNew }) => isNew), about.at(-1), tests.findLast(({ isNew }) => isNew)];
-    return [...new Set(found)].filter((test) => test !== undefined);
-  }
-
-  #findRefusal(own: readonly Step[], stores: readonly Step[]): CodeFact[] {
-    const last = own.at(-1) as Step;
+  /** The last comparison that looked at the value or its key, on a node that never stored it. */
+  #findRefusal(own: readonly Step[]): CodeFact[] {
+    if (own.some(isStored)) return [];
     const events = new Map(own.map((step) => [step.cause, step]));
-    const steps = [...events.values()].flatMap((step) => this.#reader.listEvent(step));
-    const store = stores.at(-1);
-    const state = store === undefined ? `has ${this.#value} in hand` : `has ${this.#value} in ${store.place.name}`;
-    const [reason, ...others] = this.#listReasons(steps.filter(({ index }) => index > (own[0]?.index ?? 0)));
-    if (store !== undefined) return [this.#reader.tell(store, `${state}{}, which the answer does not read`)];
-    if (reason === undefined) return [this.#reader.tell(last, `${state}{}, and keeps it in no variable`)];
-    return [
-      this.#reader.tell(reason, `${state}, and keeps it in no variable: ${this.#reader.describeTest(reason)}{}`),
-      ...others.map((test) => this.#reader.tell(test, `finds that ${this.#reader.describeTest(test)}{}`)),
-    ];
+    const bits = Holds.lost | Holds.shown | Holds.key;
+    const isAbout = (test: Step): boolean => {
+      if (test.kind !== "test" || test.index < (own[0]?.index ?? 0)) return false;
+      const inside = this.#reader.listInside(test);
+      // To refuse the message of an old leader is right.
+      if (inside.some(({ place }) => isOfLeadership(place.text))) return false;
+      const isOrder = ((test.call.entry?.holds ?? 0) & bits) !== 0 && / [<>]=? /.test(test.place.text);
+      return isOrder || inside.some(({ holds }) => holds & bits);
+    };
+    const reason = [...events.values()].flatMap((step) => this.#reader.listEvent(step)).findLast(isAbout);
+    if (reason === undefined) return [];
+    const words = `does not store ${this.#value}: ${this.#reader.describeTest(reason)}{}`;
+    return [{ ...this.#reader.tell(reason, words), isDecision: true }];
   }
 
-  #findRestart(life: Life): CodeFact[] {
-    const earlier = this.#seen.filter((step) => this.#has(step, life.node) && step.time < life.startedAt);
-    const { points = [] } = this.#subject.trace.origins ?? {};
-    const isOnDisk = ({ kind, place }: Step): boolean =>
-      kind === "pass" &&
-      FILE_WRITE.test(place.name) &&
-      points.some(({ stack, record }) => {
-        const own = this.#subject.trace.record(record);
-        const isHere = stack.some(
-          ({ file, line }) => file === place.file && line >= place.line && line <= place.lastLine,
-        );
-        return isHere && own.kind === "point" && own.name === "disk.write";
-      });
-    const saved = earlier.findLast(isOnDisk);
-    const store = earlier.findLast(isStored);
-    const end = "After its restart, its code does not see it again";
-    if (saved !== undefined) return [this.#reader.tell(saved, `writes ${this.#value} to a file{}. ${end}`)];
-    return store === undefined
-      ? []
-      : [this.#reader.tell(store, `keeps ${this.#value} in ${store.place.name}{}. ${end}`)];
+  /** No line has lost the value, so the fact has none. */
+  #findRestart({ node, startedAt }: Life): CodeFact[] {
+    const store = this.#seen.findLast((step) => this.#has(step, node) && step.time < startedAt && isStored(step));
+    if (store === undefined) return [];
+    const { trace } = this.#subject;
+    let start = trace.record(store.record);
+    while (
+      start.time <= startedAt &&
+      !(start.node === node && start.id > store.record && isProcessRecord(start) && isStart(start))
+    )
+      start = trace.record(start.id + 1);
+    return [
+      {
+        time: start.time,
+        record: start.id,
+        node,
+        text: `restarts without ${this.#value}, which it had in ${store.place.name}`,
+      },
+    ];
   }
 }
 
-/** The function that had the value stored, if the write was acknowledged although no other node had seen it until some time. */
-function findLoneAcknowledgement(reader: StepReader, { write, lost }: Subject, until: Micros): CodeFact[] {
-  if (write === undefined) return [];
-  const { node, id, time } = write.answer;
-  const own = reader.log.steps.filter((step) => step.time <= Math.max(time, until) && step.holds & Holds.lost);
+/** The function that had the value stored, for a write that no other node had seen until it was lost. */
+function findLoneAcknowledgement(reader: StepReader, { write, lost }: Subject, until: number): CodeFact[] {
+  const own = reader.log.steps.filter(({ holds }) => holds & Holds.lost);
   const store = own.find(isStored);
-  if (store === undefined || store.record >= id || own.some(({ life }) => life.node !== node)) return [];
+  if (store === undefined || own.some((step) => step.life.node !== write?.answer.node && step.time < until)) return [];
   const callers = reader.listCallers(store);
   // The file of the store is mostly that of a log or a table, which knows nothing of other nodes.
   const caller = callers.find(({ place }) => place.file !== store.place.file) ?? callers[0];
-  const end = "and acknowledges it before the code of any other node has seen it";
-  const stored = `puts ${lost} into ${store.place.name}{}`;
-  if (caller === undefined) return [reader.tell(store, `${stored}, ${end}`)];
-  return [reader.tell(caller, `passes ${lost} to ${caller.place.name}(){}, ${end}`), reader.tell(store, stored)];
+  const words = `acknowledges ${lost} before any other node has seen it`;
+  return [{ ...reader.tell(caller ?? store, words), isAside: true }];
 }
 
 function isStored({ kind, path }: Step): boolean {

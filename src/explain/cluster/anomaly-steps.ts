@@ -13,10 +13,9 @@ import {
 } from "../../results/cluster-explanation.ts";
 import { formatCount, listWords, sentence } from "../../text/words.ts";
 import { formatLength } from "../diagnosis.ts";
-import type { RequestLog } from "../request-log.ts";
-import type { Contest } from "./causes.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 import type { ClusterCore, CodeReference } from "./core.ts";
+import { describeReceipt, findHandled, isSecondCopy } from "./decisions.ts";
 import {
   describeService,
   findWrittenValue,
@@ -27,7 +26,7 @@ import {
   showBriefly,
 } from "./operation-words.ts";
 import { findService, type Service } from "./served-operations.ts";
-import { followWrite, isLate, type ContestedWrite, type Spread } from "./spread.ts";
+import { followWrite, type ContestedWrite, type Spread } from "./spread.ts";
 
 /** An anomaly, or the operations that another rule names. The headline is absent for such a rule. */
 export type Contradiction = Pick<Anomaly, "operations" | "culprit"> &
@@ -43,14 +42,14 @@ const WRITES_MAX = 48;
 /** Characters of a headline that fit in two lines. */
 const HEADLINE_MAX = 130;
 
-export function describeContradiction(anomaly: Contradiction, run: ClusterRun, log: RequestLog): ClusterCore {
-  const served = anomaly.operations.map((operation) => ({ operation, service: findService(operation, run, log) }));
+export function describeContradiction(anomaly: Contradiction, run: ClusterRun): ClusterCore {
+  const served = anomaly.operations.map((operation) => ({ operation, service: findService(operation, run) }));
   const culprit = served[anomaly.culprit] as Served;
   const others = served.filter((one) => one !== culprit).sort((a, b) => a.service.from.record - b.service.from.record);
   const write = anomaly.cycle === undefined ? findContestedWrite(others, culprit) : undefined;
   const readers = served.map(({ service }) => service.node);
   const spread = write && followWrite(write, run, { reader: culprit.service, readers });
-  const losses = listLosses(anomaly, run, log);
+  const losses = listLosses(anomaly, run);
 
   const finals = culprit.operation.isFinal === true ? others.filter(({ operation }) => operation.isFinal) : [];
   const rest = others.filter((one) => one !== write && !finals.includes(one));
@@ -62,13 +61,15 @@ export function describeContradiction(anomaly: Contradiction, run: ClusterRun, l
   const steps = [
     ...[...groups.values()].map((group) => describeGroup(group)),
     ...(write && spread ? [describeWrite(write, spread, losses)] : []),
-    ...(spread?.catchUp ? [spread.catchUp.step] : []),
+    ...describeDisturbedAnswer(served, run),
+    ...(spread?.catchUp ? [spread.catchUp] : []),
     {
       ...contradiction,
       marks: [...contradiction.marks, ...(anomaly.kind === "two-holders" ? markHolders(served, culprit) : [])],
     },
   ];
   const start = write ?? others[0] ?? culprit;
+  const wrong = [culprit, ...finals.filter((one) => isWrong(one, culprit, anomaly))];
   const ends = [start.service.to, ...(spread?.marks.map(({ to }) => to) ?? [])];
   return {
     headline: createHeadline(anomaly, served, losses),
@@ -76,14 +77,10 @@ export function describeContradiction(anomaly: Contradiction, run: ClusterRun, l
     nodes: [...new Set([start.service.node, ...readers])],
     damage: { from: start.service.from, to: ends.reduce((a, b) => (b.record > a.record ? b : a)) },
     holders: spread?.holders ?? new Map<string, Moment>(),
-    contest: createContest(
-      { start, wrong: [culprit, ...finals.filter((one) => isWrong(one, culprit, anomaly))] },
-      spread,
-    ),
-    effects: [],
+    contest: wrong.includes(start) ? undefined : { write: start.service, wrong: wrong.map(({ service }) => service) },
     missers: spread?.marks.filter((mark) => mark.fate !== "delivered" && !isInference(mark)).map(({ node }) => node),
     stranded: write && spread?.isStranded === true ? nameChange(write.operation) : undefined,
-    code: listCode(write, spread, culprit),
+    code: listCode(write, culprit),
   };
 }
 
@@ -92,20 +89,21 @@ function isWrong({ operation }: Served, culprit: Served, { kind }: Contradiction
   return kind !== "divergence" || operation.note === culprit.operation.note;
 }
 
-/** @param operations.start  The contested write, or else the first operation that the culprit contradicts. */
-function createContest(
-  { start, wrong }: { readonly start: Served; readonly wrong: readonly Served[] },
-  spread: Spread | undefined,
-): Contest | undefined {
-  if (wrong.includes(start)) return undefined;
-  const write = start.service;
-  const mishaps = (spread?.marks ?? []).filter((mark) => mark.fate === "dropped" || isLate(mark, write));
-  return {
-    write,
-    wrong: wrong.map(({ service }) => service),
-    holders: spread?.holders ?? new Map([[write.node, write.from]]),
-    mishaps: mishaps.map(({ node, to }) => ({ node, ...to })),
-  };
+/** An answer of the contradiction that a node gave on a member's message which was late or a second copy. */
+function describeDisturbedAnswer(served: readonly Served[], run: ClusterRun): AccountStep[] {
+  const writesFirst = served.toSorted(
+    (a, b) =>
+      Number(isReadOperation(a.operation)) - Number(isReadOperation(b.operation)) ||
+      b.service.to.record - a.service.to.record,
+  );
+  for (const { operation, service } of writesFirst) {
+    const delivery = operation.outcome === "ok" ? findHandled(run, service.node, service.answer ?? -1) : undefined;
+    if (delivery === undefined || !run.members.includes(delivery.from)) continue;
+    const since = service.from.record;
+    if (run.isCause(delivery.id) || isSecondCopy(delivery, run, since))
+      return [describeReceipt(delivery, run, { action: nameAnswer(operation), since })];
+  }
+  return [];
 }
 
 /** The latest change that the culprit does not show. */
@@ -162,6 +160,8 @@ export function describeCulprit(
   let objection = `; expected ${String(expected)}`;
   if (kind === "two-holders") objection = ", although it is still held";
   else if (tally !== undefined) objection = `, although ${tally}`;
+  else if (kind === "offset-conflict" && !isReadOperation(operation))
+    objection = `${operation.note.replace(/^acknowledged/, "")}${objection}`;
   else if (kind === "took-effect-twice") objection = " again";
   else if (cycle !== undefined) objection = ", which closes a cycle: each transaction must come before the next";
   else if (lost !== undefined && count > 1)
@@ -196,11 +196,11 @@ interface Loss {
 }
 
 /** The lost writes at each node, if there are several. */
-function listLosses({ lost = [], count = 1 }: Contradiction, run: ClusterRun, log: RequestLog): Loss[] {
+function listLosses({ lost = [], count = 1 }: Contradiction, run: ClusterRun): Loss[] {
   if (lost.length < 2) return [];
   const services = lost.flatMap((call): Service[] => {
     const end = run.completions.get(call);
-    return end === undefined ? [] : [findService({ process: end.node, call, return: end.id, outcome: "ok" }, run, log)];
+    return end === undefined ? [] : [findService({ process: end.node, call, return: end.id, outcome: "ok" }, run)];
   });
   const byNode = Map.groupBy(services, ({ node }) => node);
   return [...byNode].map(([node, own]) => {
@@ -251,20 +251,9 @@ function createHeadline(
   return text;
 }
 
-function listCode(write: Served | undefined, spread: Spread | undefined, culprit: Served): CodeReference[] {
-  const answer = ({ operation, service }: Served): CodeReference[] => {
-    if (service.answer === undefined) return [];
-    return [{ record: service.answer, role: `${service.node} ${nameAnswer(operation)}` }];
-  };
-  const sends = (spread?.marks ?? []).filter(({ fate }) => fate === "dropped").slice(0, 1);
-  return [
-    ...(write === undefined ? [] : answer(write)),
-    ...sends.map(({ from, sender, node }) => ({
-      record: from.record,
-      role: `${sender} sends the dropped message to ${node}`,
-      mayBeHelper: true,
-    })),
-    ...(spread?.catchUp?.code ?? []),
-    ...answer(culprit),
-  ];
+function listCode(write: Served | undefined, culprit: Served): CodeReference[] {
+  return (write?.service.answer === undefined ? [] : [write, culprit]).flatMap(
+    ({ operation, service: { node, answer } }) =>
+      answer === undefined ? [] : { record: answer, role: `${node} ${nameAnswer(operation)}`, needsOwnLine: true },
+  );
 }

@@ -4,21 +4,18 @@ import { findMessageShape } from "../../trace/calls/shape.ts";
 import type { AccountStep, EventMark, MessageMark, Moment, Period } from "../../results/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
 import { isOwnEnd, isProcessRecord } from "../../trace/process-ends.ts";
-import type { RecordId, SentRecord, StateRecord } from "../../trace/record.ts";
+import type { SentRecord, StateRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { listWords } from "../../text/words.ts";
-import type { CallStep, RequestLog } from "../request-log.ts";
+import type { CallStep } from "../request-log.ts";
 import { describeCall } from "../step-text.ts";
 import type { ClusterCore, CodeReference } from "./core.ts";
-import { findDisruption } from "./causes.ts";
 import { carriesData, momentOf, type ClusterRun, type Transfer } from "./cluster-run.ts";
 import { fact } from "./evidence.ts";
 
 export interface Exchange {
   readonly steps: readonly AccountStep[];
   readonly code: readonly CodeReference[];
-  /** The records that broke it. */
-  readonly effects: readonly RecordId[];
   readonly interrupted?: ClusterCore["interrupted"];
 }
 
@@ -41,10 +38,9 @@ const PASSING = 100_000;
  */
 export function findRepeatedCall(
   run: ClusterRun,
-  log: RequestLog,
   { period, token }: { readonly period: Period; readonly token?: string | undefined },
 ): Exchange | undefined {
-  const between = log.calls.filter(
+  const between = run.log.calls.filter(
     ({ call: { from, to, request, received } }) =>
       received !== undefined &&
       run.members.includes(from) &&
@@ -82,7 +78,6 @@ export function findRepeatedCall(
   const { record, stack } = pair.second;
   return {
     steps: [{ ...secondMark.to, text, marks: marks.toReversed() }],
-    effects: findDisruption(run, [from, to], { from: firstMark.from, to: secondMark.from }),
     code: [
       { record, role: `${from} repeats the call`, mayBeHelper: true, stack: stack.length > 0 ? stack : undefined },
     ],
@@ -117,19 +112,18 @@ export function findResentValue(
   const passed = markTransfer(first, `receives ${token}`);
   const marks = first.end?.kind === "delivered" ? [passed] : [];
   const firstTime = formatSeconds(first.sent.time);
-  const effects = findDisruption(run, [node, first.sent.to], { from: passed.from, to: period.to });
   const anew = later.findLast((one) => !isSameSegment(one) && one.end?.kind === "delivered");
   if (anew !== undefined) {
     const mark = markTransfer(anew, `receives ${token} again`);
     const text = `${node} sends ${mark.node} the same message with ${token} that it had sent at ${firstTime}.`;
     const code = [{ record: anew.sent.id, role: `${node} repeats the message`, mayBeHelper: true }];
-    return { steps: [{ ...mark.to, text, marks: [mark, ...marks] }], code, effects };
+    return { steps: [{ ...mark.to, text, marks: [mark, ...marks] }], code };
   }
   const reset = later.some(isSameSegment) ? findReset(run, first.sent, { from: since, to: period.to }) : undefined;
   if (reset === undefined) return undefined;
   const text = `${node} still has no answer to its message with ${token} of ${firstTime}, and ${first.sent.to} now resets that connection.`;
   const mark: EventMark = { type: "event", node, at: reset, text: `its call with ${token} is reset` };
-  return { steps: [{ ...reset, text, marks: [mark, ...marks] }], code: [], effects };
+  return { steps: [{ ...reset, text, marks: [mark, ...marks] }], code: [] };
 }
 
 /** The arrival of a reset on the connection of a segment. */
@@ -160,6 +154,7 @@ export function findBrokenRound(run: ClusterRun, period: Period): Exchange | und
     isProcessRecord(state) &&
     state.value === "down" &&
     !isOwnEnd(state) &&
+    !run.isRuledOut(state.id) &&
     state.id >= period.from.record &&
     state.id < period.to.record;
   const stops = run.members.flatMap((node) => run.statesOf(node).filter(isStop)).sort((a, b) => b.id - a.id);
@@ -213,7 +208,7 @@ function describeBrokenRound(run: ClusterRun, stop: StateRecord, until: Moment):
     code.push({ record: novel.sent.id, role: `${node} sends "${other}"`, mayBeHelper: true });
   }
   const start = run.findMoment((broken[0] as Transfer).sent.time - DECISION);
-  return { steps, code, effects: [stop.id], interrupted: new Map([[node, start]]) };
+  return { steps, code, interrupted: new Map([[node, start]]) };
 }
 
 function splitRounds(transfers: readonly Transfer[]): Transfer[][] {

@@ -8,9 +8,8 @@ import { MessageTracker, type SentMessage } from "../../trace/calls/message-trac
 import { describeMessage } from "../../trace/calls/message.ts";
 import type { AccountStep, EventMark, MessageMark } from "../../results/cluster-explanation.ts";
 import { replayTrace, type TraceListener } from "../../trace/listeners.ts";
-import type { RecordId, SentRecord, TraceRecord } from "../../trace/record.ts";
+import type { SentRecord, TraceRecord } from "../../trace/record.ts";
 import type { Violation } from "../../results/verdict.ts";
-import { listCausingFaults } from "../../results/why/fault-effects.ts";
 import { listWords } from "../../text/words.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
 import { quoteMessage } from "./message-names.ts";
@@ -18,15 +17,8 @@ import { quoteMessage } from "./message-names.ts";
 /** A word with a digit, such as `order-17`. A bare small number would be found in any message. */
 const ID = /(?<![\w.-])(?=[\w.-]*\d)\w[\w.-]{2,}\w/g;
 const LOSSES_MAX = 2;
-/** Each is compared with all later messages. */
-const CANDIDATES_MAX = 20;
 /** An id that many messages have, such as that of a document, leaves only the last ones to compare. */
 const MESSAGES_MAX = 200;
-
-export interface StreamSteps {
-  readonly steps: readonly AccountStep[];
-  readonly effects: readonly RecordId[];
-}
 
 interface Connection {
   readonly opened: SentRecord;
@@ -49,17 +41,13 @@ export function hasMessages(run: ClusterRun, nodes: readonly string[]): boolean 
   return readStreams(run).messages.some(({ from, to }) => nodes.includes(from) || nodes.includes(to));
 }
 
-export function describeStreams(violation: Violation, run: ClusterRun): StreamSteps {
+export function describeStreams(violation: Violation, run: ClusterRun): AccountStep[] {
   const { messages, connections } = readStreams(run);
   const earlier = messages.filter(({ sent, isHeartbeat }) => sent.time <= violation.time && isHeartbeat !== true);
   const named = earlier.length === 0 ? [] : listIds(violation, run);
   const ids = named.map(({ id }) => id);
   const about = earlier.filter((one) => findIds(one).some((id) => ids.includes(id))).slice(-MESSAGES_MAX);
-  if (about.length === 0)
-    return {
-      steps: [...describeUnsent(named, earlier), ...describeUnrepairedLosses(earlier, violation, run)],
-      effects: [],
-    };
+  if (about.length === 0) return describeUnsent(named, earlier);
 
   const listLater = ({ from, to, sent }: Carried): Carried[] =>
     about.filter((one) => one.from === from && one.to === to && one.sent.record > sent.record);
@@ -77,16 +65,12 @@ export function describeStreams(violation: Violation, run: ClusterRun): StreamSt
   });
   const omission = findOmission(about, { earlier, nodes: violation.nodes });
   const overlap = omission && describeOverlap(connections, omission);
-  const broken = [...lost, ...(repeated ? [repeated.first] : [])].map(({ connection }) => connection);
-  return {
-    steps: [
-      ...losses,
-      ...(repeated === undefined ? [] : [describeRepetition(repeated.again)]),
-      ...(overlap === undefined ? [] : [overlap.step]),
-      ...(omission === undefined ? [] : [omission.step]),
-    ],
-    effects: [...broken, ...(overlap ? [overlap.old] : [])].flatMap(({ ends }) => listCausingFaults(ends, run.trace)),
-  };
+  return [
+    ...losses,
+    ...(repeated === undefined ? [] : [describeRepetition(repeated.again)]),
+    ...(overlap === undefined ? [] : [overlap]),
+    ...(omission === undefined ? [] : [omission.step]),
+  ];
 }
 
 /** The id of a state that never left its node, whose messages carry others of the same form. A write to a broken socket has no record. */
@@ -101,31 +85,6 @@ function describeUnsent(named: readonly NamedId[], earlier: readonly Carried[]):
     return [{ ...mark.at, text: `No ${alike.name} with ${id} ever leaves ${node}.`, marks: [mark] }];
   }
   return [];
-}
-
-/** Without an id, nothing links a message to the violation. These are the last that a fault took from its nodes for good. */
-function describeUnrepairedLosses(earlier: readonly Carried[], { nodes }: Violation, run: ClusterRun): AccountStep[] {
-  const isOfNodes = ({ from, to }: Carried): boolean => nodes.includes(from) || nodes.includes(to);
-  const lost = earlier.filter(
-    (one) =>
-      one.received === undefined && isOfNodes(one) && listCausingFaults(one.connection.ends, run.trace).length > 0,
-  );
-  const isRepaired = (message: Carried): boolean => {
-    const ids = findIds(message);
-    const hasIds = (one: Carried): boolean =>
-      ids.length > 0 && ids.every((id) => JSON.stringify(one.body ?? "").includes(id));
-    return earlier.some(
-      (one) =>
-        one.sent.record > message.sent.record &&
-        one.to === message.to &&
-        one.received &&
-        (isSame(one, message) || hasIds(one)),
-    );
-  };
-  const unrepaired = lost
-    .slice(-CANDIDATES_MAX)
-    .filter((message) => message.body !== undefined && !isRepaired(message));
-  return unrepaired.slice(-LOSSES_MAX).map((message) => describeLoss(message, true));
 }
 
 function findIds({ body }: SentMessage): string[] {
@@ -193,10 +152,7 @@ function findOmission(
 }
 
 /** A server that closed the old connection of a node which it then left out, after that node had opened a new one. */
-function describeOverlap(
-  connections: readonly Connection[],
-  { message, node }: Omission,
-): { readonly step: AccountStep; readonly old: Connection } | undefined {
+function describeOverlap(connections: readonly Connection[], { message, node }: Omission): AccountStep | undefined {
   const server = message.from;
   const own = connections.filter(
     ({ opened, hasMessages: isUsed }) => isUsed && opened.node === node && opened.to === server,
@@ -208,7 +164,7 @@ function describeOverlap(
     if (end.id < current.opened.id || end.id > message.sent.record) continue;
     const mark: EventMark = { type: "event", node: server, at: momentOf(end), text: "closes an old connection" };
     const text = `${server} closes its old connection to ${node}, which has already connected again.`;
-    return { old, step: { ...mark.at, text, marks: [mark] } };
+    return { ...mark.at, text, marks: [mark] };
   }
   return undefined;
 }

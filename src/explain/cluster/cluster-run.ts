@@ -1,9 +1,9 @@
 // The records of a run, sorted into what an explanation of a cluster asks for: its members, their states, disks and messages.
 import { findRunCatalog } from "../../catalog/catalog.ts";
 import { Topology } from "../../topology/topology.ts";
-import type { Moment } from "../../results/cluster-explanation.ts";
+import type { Moment, Period } from "../../results/cluster-explanation.ts";
 import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
-import { isCleanExit, isProcessRecord, isStart } from "../../trace/process-ends.ts";
+import { isCleanExit, isProcessRecord } from "../../trace/process-ends.ts";
 import type {
   CompleteRecord,
   DeliveredRecord,
@@ -15,10 +15,12 @@ import type {
   SentRecord,
   StateRecord,
 } from "../../trace/record.ts";
+import { AUDITOR, listNeededFaults } from "../../results/findings.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { FaultEffects } from "../../results/why/fault-effects.ts";
 import { WorldLog } from "../../results/why/world-log.ts";
+import { buildRequestLog, type RequestLog } from "../request-log.ts";
 
 /** A message between two members, with the end of its first copy that has one. */
 export interface Transfer {
@@ -39,6 +41,8 @@ export class ClusterRun {
   /** The nodes that are no clients, in the order of the scenario. */
   readonly members: readonly string[];
   readonly end: Moment;
+  /** The ids of the faults without which the failure vanished. No other fault is told as a cause. */
+  readonly needed: readonly string[];
   readonly faults: FaultRecord[] = [];
   /** The records of cut and restored links. */
   readonly links: StateRecord[] = [];
@@ -49,6 +53,7 @@ export class ClusterRun {
   /** The points at which a fault changed a file behind the program's back. */
   readonly damages: PointRecord[] = [];
   readonly diskErrors: PointRecord[] = [];
+  readonly renames: PointRecord[] = [];
   /** The points at which a client reports an error with a node outside of an operation, as when it cannot connect. */
   readonly failedOpenings: PointRecord[] = [];
   readonly #states = new Map<string, StateRecord[]>();
@@ -57,6 +62,7 @@ export class ClusterRun {
   readonly #printed = new Map<string, PointRecord[]>();
   readonly #discardWords: ReadonlyMap<string, string>;
   #effects: FaultEffects | undefined;
+  #log: RequestLog | undefined;
 
   constructor(result: RunResult, trace: Trace) {
     this.result = result;
@@ -64,6 +70,7 @@ export class ClusterRun {
     this.topology = new Topology(result.nodes);
     this.members = this.topology.members;
     this.end = { time: result.endTime, record: trace.count };
+    this.needed = listNeededFaults(result);
     this.#discardWords = new Map(
       findRunCatalog(result).packs.flatMap(({ page }) => Object.entries(page?.discards ?? {})),
     );
@@ -95,12 +102,17 @@ export class ClusterRun {
       if (name === "disk.sync" || name === "disk.lost") this.#disks.getOrInsertComputed(node, () => []).push(record);
       else if (name === "disk.damage" || name === "disk.rot") this.damages.push(record);
       else if (name === "disk.error") this.diskErrors.push(record);
+      else if (name === "disk.rename") this.renames.push(record);
       else if (name === "disk.write") this.#writes.getOrInsertComputed(node, () => []).push(record);
       else if (name === "stdout" || name === "stderr") this.#printed.getOrInsertComputed(node, () => []).push(record);
       else if (!this.members.includes(node) && typeof record.fields["error"] === "string" && "node" in record.fields)
         this.failedOpenings.push(record);
       else if (this.#discardWords.has(name)) this.discards.push(record);
     }
+  }
+
+  get log(): RequestLog {
+    return (this.#log ??= buildRequestLog(this));
   }
 
   /** The states of a node's program and of its process. */
@@ -115,6 +127,19 @@ export class ClusterRun {
 
   writesOf(node: string): readonly PointRecord[] {
     return this.#writes.get(node) ?? [];
+  }
+
+  /** False for a node whose files are not on the simulated disk, or that has none. */
+  hasDisk(node: string): boolean {
+    return this.diskOf(node).length > 0 || this.writesOf(node).length > 0;
+  }
+
+  hasSynced(node: string, { from, to }: Period): boolean {
+    return this.diskOf(node).some(({ name, id }) => name === "disk.sync" && id > from.record && id < to.record);
+  }
+
+  isAuditor(node: string): boolean {
+    return node === AUDITOR && !this.members.includes(node);
   }
 
   /** False for a spare that never started, and for a node that did its work and exited, as a set-up or a migration does. */
@@ -167,23 +192,21 @@ export class ClusterRun {
     return this.statesOf(node).filter((state) => isProcessRecord(state) && state.value === "down");
   }
 
-  /** The record that ended or paused the process of a node, if that does not run at a moment. */
-  findOutage(node: string, at: Moment): StateRecord | undefined {
-    const last = this.statesOf(node).findLast((state) => isProcessRecord(state) && state.id <= at.record);
-    return last?.value === "up" ? undefined : last;
-  }
-
-  /** The next start of the node of a record, or else the end of the run. */
-  findRestart(record: RecordId): Moment {
-    const states = this.statesOf(this.trace.record(record).node);
-    const start = states.find((state) => isProcessRecord(state) && isStart(state) && state.id > record);
-    return start === undefined ? this.end : momentOf(start);
-  }
-
   /** The id of the fault that caused a record, or that delayed its message; `""` for none. */
   findFault(record: RecordId): string {
     this.#effects ??= new FaultEffects(this.trace, new WorldLog(this.trace, this.trace.count - 1));
     return this.#effects.findFault(record);
+  }
+
+  /** True if a needed fault caused a record. */
+  isCause(record: RecordId): boolean {
+    return this.needed.includes(this.findFault(record));
+  }
+
+  /** True if a fault caused a record, and the failure also comes without that fault. */
+  isRuledOut(record: RecordId): boolean {
+    const fault = this.findFault(record);
+    return this.result.faults.some(({ id, isNeeded }) => id === fault && isNeeded === false);
   }
 
   /** The end of a fault, or of the run if it has none. */
@@ -254,7 +277,7 @@ export class ClusterRun {
 
 /** False for the segments that open, acknowledge, probe and close a connection. */
 export function carriesData({ type, message }: Pick<SentRecord, "type" | "message">): boolean {
-  if (type === "tcp.data") return message["data"] !== "";
+  if (type === "tcp.data" || type === "tcp.end") return (message["data"] ?? "") !== "";
   return !type.startsWith("tcp.") && type !== "udp.unreachable";
 }
 

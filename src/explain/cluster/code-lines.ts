@@ -11,8 +11,7 @@ const HELPER_FRAMES_MAX = 3;
 
 /** For each reference, the innermost line that it does not share with the others. */
 export function findCodeLines(references: readonly CodeReference[], origins: Origins | undefined): CodeLine[] {
-  if (origins === undefined) return [];
-  const { messages = [], points, errors = [], sources } = origins;
+  const { messages = [], points = [], errors = [], sources = {} } = origins ?? {};
   const stacks = references
     .map(
       ({ record, stack }) =>
@@ -25,16 +24,18 @@ export function findCodeLines(references: readonly CodeReference[], origins: Ori
     )
     .map(preferProject);
   const lines: CodeLine[] = [];
-  for (const [i, { role, mayBeHelper = false, isAside = false, isClock }] of references.entries()) {
+  for (const [i, { role, mayBeHelper = false, isAside = false, needsOwnLine, isClock }] of references.entries()) {
     const stack = stacks[i] ?? [];
     const others = stacks.filter((other, j) => j !== i && !isSameStack(other, stack));
     const isShared = (frame: SourceLine, depth: number): boolean =>
       others.some((other) => other.some((one) => isSameLine(one, frame))) ||
       ((mayBeHelper || others.length === 0) && depth < measureHelper(stack, messages));
     const place = stack.find((frame, depth) => !isShared(frame, depth)) ?? stack[0];
-    if (place === undefined || !Object.hasOwn(sources, place.file)) continue;
+    const isCommon = stacks.some((other, j) => j !== i && isSameStack(other, stack)) || stack.every(isShared);
+    if (place === undefined || (needsOwnLine === true && isCommon)) continue;
+    const source = Object.hasOwn(sources, place.file) ? (sources[place.file] as string) : "";
     const same = lines.findIndex((line) => isSameLine(line, place));
-    const [own = "", ...next] = (sources[place.file] as string).split("\n").slice(place.line - 1, place.line + 2);
+    const [own = "", ...next] = source.split("\n").slice(place.line - 1, place.line + 2);
     // The arguments of a long call stand on the next lines.
     const text = /\(\s*$/.test(own) ? own.trimEnd() + next.map((one) => maskSource(one.trim())).join(" ") : own;
     const line = { ...place, role, code: shorten(maskSource(text.trim()), CODE_MAX), ...(isClock && { isClock }) };

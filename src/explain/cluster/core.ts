@@ -2,8 +2,8 @@
 import type { AccountStep, Moment, Period } from "../../results/cluster-explanation.ts";
 import type { SourceLine } from "../../trace/origins.ts";
 import type { RecordId } from "../../trace/record.ts";
-import type { Contest } from "./causes.ts";
 import type { ContestedState } from "./roles.ts";
+import type { Service } from "./served-operations.ts";
 
 /** A record whose line of code the explanation shows, if that is known. */
 export interface CodeReference {
@@ -17,6 +17,16 @@ export interface CodeReference {
   readonly stack?: readonly SourceLine[] | undefined;
   /** True if its innermost line says little when several lines call it, as that of a function `send` does. */
   readonly mayBeHelper?: boolean;
+  /** True if it says nothing without a line that the other references lack, as where one line answers all requests. */
+  readonly needsOwnLine?: boolean;
+}
+
+/** A write, and the answers that contradict it. */
+export interface Contest {
+  readonly write: Service;
+  readonly wrong: readonly Service[];
+  /** Its value, if the node that took it may have ended before it had saved it. */
+  readonly unsaved?: string;
 }
 
 export interface ClusterCore {
@@ -29,18 +39,13 @@ export interface ClusterCore {
   readonly damage: Period;
   /** The nodes that had the contested write, each since a moment. */
   readonly holders: ReadonlyMap<string, Moment>;
-  /** The contested write with the wrong answers, from which its causes are traced. */
   readonly contest?: Contest | undefined;
-  /** Further records that the violation follows from. The faults behind them are its causes. */
-  readonly effects: readonly RecordId[];
   /** The nodes that a fault stopped in the middle of a task, each with the start of that task. */
   readonly interrupted?: ReadonlyMap<string, Moment> | undefined;
   /** The nodes that are known not to have had it. */
   readonly missers?: readonly string[] | undefined;
   /** The name of the contested write, if it reached no peer of the first node. */
   readonly stranded?: string | undefined;
-  /** True if no data is missing, so that the losses of a disk are beside the point. */
-  readonly hasNoLoss?: boolean;
   readonly contested?: ContestedState | undefined;
   readonly code: readonly CodeReference[];
 }

@@ -31,7 +31,7 @@ export function findLastWords(end: TraceRecord, crash: Crash | undefined, run: C
 /** If a record is a crash: a step for the node's crash before it, which no rule reports if `allowErrors` lists it. */
 export function describeEarlierCrash(end: TraceRecord, run: ClusterRun): AccountStep[] {
   const earlier = run.statesOf(end.node).findLast((state) => state.id < end.id && isCrash(state));
-  if (!isCrash(end) || earlier === undefined) return [];
+  if (!isCrash(end) || !run.members.includes(end.node) || earlier === undefined) return [];
   const message = readError(earlier, run);
   const quote = message === undefined ? "" : ` with "${truncateWords(maskSecrets(message), MESSAGE_MAX)}"`;
   const at = momentOf(earlier);

@@ -6,12 +6,14 @@
  * 1. `cluster-run.ts` sorts the records, and `is-cluster.ts` decides that this is a cluster's failure, and no service's.
  * 2. `anomaly-steps.ts` starts from the checker's **anomaly**. `served-operations.ts` finds the node that served each of its operations.
  *    For a rule without an anomaly, `named-records.ts` and `risky-writes.ts` take their place, or `told-steps.ts` if the rule has its own steps.
+ *    `assertion-steps.ts` walks back from a broken assertion.
  *    `broken-streams.ts` adds the messages of long-lived clients, and `tcp-backoff.ts` a connection that waits for a retransmission.
  * 3. `spread.ts` follows the **contested write**, here that of 45, to the other nodes. Both of its messages were dropped.
- * 4. `causes.ts` finds the **effects** that kept the write from n3, here a dropped message. The partition behind it is a **cause**, and
- *    so is a fault that the shrinker could not remove. Any other fault is only **context**.
- * 5. `fault-steps.ts` words the partition, and `roles.ts` the time in which both n1 and n3 led.
- * 6. `code-lines.ts` names the lines that acknowledged the write and served the read, and `printed-lines.ts` quotes output.
+ *    `value-life.ts` does the same for a promise, and for a value that a node showed before it was lost.
+ * 4. `fault-steps.ts` words the partition, because the failure vanished without it. A fault that further runs have not shown to be
+ *    **needed** is never a step. `power-losses.ts` says what a fault destroyed.
+ * 5. `roles.ts` adds the change of leader, `decisions.ts` the message on which a node acted, and `code-steps.ts` what its code did.
+ * 6. `code-lines.ts` names the lines of those steps, and `printed-lines.ts` quotes output.
  * 7. `evidence.ts` gives each sentence and mark its records.
  *
  * A claim is a **fact**, which the records prove, or an **inference**, which says "seems". Anything weaker is left out.
@@ -21,6 +23,7 @@ import { orderSteps } from "../../results/account/order-steps.ts";
 import type { Anomaly } from "../../history/anomaly.ts";
 import {
   byMoment,
+  isInference,
   listMoments,
   type ClusterExplanation,
   type AccountStep,
@@ -31,12 +34,11 @@ import {
   type Period,
 } from "../../results/cluster-explanation.ts";
 import type { Explanation } from "../../results/explanation.ts";
-import { countRunsWithoutFaults, listNeededFaults } from "../../results/findings.ts";
+import { countRunsWithoutFaults } from "../../results/findings.ts";
 import { describeViolation } from "../../results/headline.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
-import type { InvokeRecord, Micros, RecordId } from "../../trace/record.ts";
+import type { InvokeRecord, Micros } from "../../trace/record.ts";
 import type { PrintedLine, Verdict, Violation } from "../../results/verdict.ts";
-import { buildRequestLog, type RequestLog } from "../request-log.ts";
 import { explainEarlyFailure } from "../service/early-failure.ts";
 import { explainSecondLeader } from "../service/second-leader.ts";
 import type { RecordedRun } from "../service/service-run.ts";
@@ -44,8 +46,12 @@ import { explainBlockedWork, explainStall, isStall } from "../service/stall.ts";
 import type { NamedHold, ServiceSteps } from "../service/stall-facts.ts";
 import type { ClusterCore } from "./core.ts";
 import { describeContradiction } from "./anomaly-steps.ts";
-import { describeStreams, type StreamSteps } from "./broken-streams.ts";
-import { traceContest } from "./causes.ts";
+import { describeStreams } from "./broken-streams.ts";
+import { describeAssertion } from "./assertion-steps.ts";
+import { listCodeSteps, listFactLines } from "./code-steps.ts";
+import { referToLosses } from "./power-losses.ts";
+import { addLostValue, addPromisedWrite } from "./value-life.ts";
+import { findService } from "./served-operations.ts";
 import { ClusterRun } from "./cluster-run.ts";
 import { findCodeLines } from "./code-lines.ts";
 import { findLastWords } from "./crashes.ts";
@@ -57,7 +63,7 @@ import { findBrokenRound, findRepeatedCall, type Exchange } from "./broken-excha
 import { describeDiscard, describeFault, listActedFaults } from "./fault-steps.ts";
 import { isClusterFailure } from "./is-cluster.ts";
 import { describeNamedRecords, listNamedOperations } from "./named-records.ts";
-import { describeInterrupted, describeLastAnswer, describeRiskyWrites, type Suspect } from "./risky-writes.ts";
+import { describeInterrupted, describeLastAnswer, describeRiskyWrites } from "./risky-writes.ts";
 import { listClockLines } from "./clock-lines.ts";
 import {
   describeSuccession,
@@ -71,8 +77,7 @@ import { findClusterRemedy } from "./remedies.ts";
 import { describeBackoff } from "./tcp-backoff.ts";
 import { describeToldSteps } from "./told-steps.ts";
 
-/** Causes that get a step, and lines of context. The timeline has the rest. */
-const CAUSES_MAX = 6;
+/** Lines of context. The timeline has the rest. */
 const CONTEXT_MAX = 6;
 const LANES_MAX = 7;
 /** Bands of one lane that are kept. More are a blur. */
@@ -89,13 +94,11 @@ export interface ExplainedRun extends RecordedRun {
 
 /**
  * @param service  The explanation of the run in requests and lines of code, if it has one.
- * @param trials  For each fault that a further run has left out: whether the failure then disappeared.
  * @returns `undefined` if no rule was broken, or if the failure is that of a service.
  */
 export function explainCluster(
   { result, trace, control }: ExplainedRun,
   service?: Explanation,
-  trials: Explanation["trials"] = {},
 ): ClusterExplanation | undefined {
   const verdict = findMainVerdict(result);
   const violation = verdict?.violation;
@@ -107,47 +110,33 @@ export function explainCluster(
   if (!isTold && !isClusterFailure(run, { verdict, service, leaders: recorded })) return undefined;
   const leaders = recorded.length > 0 ? recorded : listInferredLeaders(run);
 
-  const core = ofService
-    ? describeToldSteps(violation, ofService.steps, run)
-    : createCore(verdict, run, buildRequestLog({ result, trace }));
+  const core = ofService ? describeToldSteps(violation, ofService.steps, run) : createCore(verdict, run);
   const noticed = core.steps.findLast(({ isBad }) => isBad) as AccountStep;
-  const earlier = listActedFaults(run, noticed);
-  const needed = Object.keys(trials).filter((id) => trials[id] === "needed");
-  // Of several faults, each may be enough by itself.
-  const acted = earlier.length === 1 && trials[earlier[0]?.outcome.id ?? ""] === "unneeded" ? [] : earlier;
-  const effects = [...core.effects, ...(core.contest ? traceContest(core.contest, run, leaders) : [])];
-  const causes = new Set([...findCauses(run, effects), ...needed]);
-  // One run without a fault proves little, so such a fault is a step only if no cause is known, with a remark on that doubt.
-  const doubtful = causes.size > 0 ? [] : Object.keys(countRunsWithoutFaults(result));
-  for (const id of doubtful) if (trials[id] !== "unneeded") causes.add(id);
-  const shown = acted.filter(({ outcome }) => causes.has(outcome.id)).slice(-CAUSES_MAX);
-  // Leaving out any fault shifts all that follows. So if each of several seems needed after one run, most are only luck.
-  const proven = [...(needed.length === 1 ? needed : []), ...listNeededFaults(result)];
-  const faults = shown.map((fault) => describeFault(run, fault, { core, isNeeded: proven.includes(fault.outcome.id) }));
-  const runsWithout = { ...Object.fromEntries(needed.map((id) => [id, 1])), ...countRunsWithoutFaults(result) };
-  const tried = acted.flatMap(({ outcome: { id }, period: { from } }) => {
-    const runs = runsWithout[id];
-    return runs === undefined ? [] : { time: from.time, runs, isNeeded: proven.includes(id) };
+  const acted = listActedFaults(run, noticed);
+  const {
+    needed = [],
+    unneeded = [],
+    undecided = [],
+  } = Object.groupBy(acted, ({ outcome: { id, isNeeded } }) => {
+    if (run.needed.includes(id)) return "needed";
+    return isNeeded === false ? "unneeded" : "undecided";
   });
-  const others = acted.filter(({ outcome }) => !causes.has(outcome.id)).slice(-CONTEXT_MAX);
-  const context = others
-    .map((fault) => describeFault(run, fault).step)
-    .map(({ time, record, text }) => ({ time, record, text }));
-  const faultSteps = faults.map(({ step }) => step);
+  const faultSteps = needed.map((fault) => describeFault(run, fault, core));
+  const context = undecided.slice(-CONTEXT_MAX).map((fault) => describeFault(run, fault));
   // Without a cause, the changes of leader and the output since the first fault are all there is to show.
-  const starts = faults.length > 0 ? faultSteps : earlier.slice(-CONTEXT_MAX).map(({ period }) => period.from);
-  const [first = noticed] = [...starts, core.damage.from].sort(byMoment);
-  const marks = core.steps.flatMap((step) => step.marks);
+  const [first = noticed] = [
+    ...(needed.length > 0 ? needed : acted).map(({ period }) => period.from),
+    core.damage.from,
+  ].sort(byMoment);
+  const ofCode = verdict.isAboutComponents === true ? [] : listCodeSteps(run);
   // A rule about two leaders has its own step for them.
-  const isContested = isTold || core.contested?.key === "role";
-  const changes = isContested ? [] : describeSuccession(run, leaders, { from: first, to: noticed, marks });
-  // If the nodes' own roles show two leaders, that step has the cluster's words and the whole overlap.
-  const allMarks = [...marks, ...changes.flatMap((step) => step.marks)];
-  const succession = isContested
-    ? []
-    : (describeTwoWriters(run, { from: first, to: noticed, marks: allMarks }) ?? changes);
-  const all = [...faultSteps, ...core.steps, ...succession, ...findDiscard(run, core)];
-  const steps = orderSteps(all.sort(byMoment).map((step) => groundStep(step, run)));
+  const isContested = core.contested?.key === "role" || (isTold && core.contest === undefined);
+  const succession = isContested ? [] : describeLeaders(run, leaders, { core, from: first, to: noticed });
+  // What the code has decided says more than an inference.
+  const hasDecision = trace.origins?.facts?.some(({ isDecision }) => isDecision) === true;
+  const isKept = (step: AccountStep): boolean => !(hasDecision && isInference(step));
+  const all = [...faultSteps, ...[...core.steps, ...succession].filter(isKept), ...ofCode, ...findDiscard(run, core)];
+  const steps = orderSteps(all.map((step) => groundStep(step, run)));
 
   const remedy = findClusterRemedy(verdict, { run, core, steps });
   const period = findPeriod(steps);
@@ -160,22 +149,37 @@ export function explainCluster(
     headline: core.headline ?? describeViolation(verdict, result).replace(/^\S+ failed: "(?:Error: )?(.*)"$/, "$1"),
     rule: verdict.checker,
     steps,
-    context: [...context, ...faults.flatMap((fault) => fault.context)].sort(byMoment),
-    ...(tried.length > 0 && { trials: tried.slice(-CAUSES_MAX) }),
+    context: context.map(({ time, record, text }) => ({ time, record, text })),
+    ...(needed.length > 0 && {
+      trials: needed.map(({ outcome: { id }, period }) => ({
+        time: period.from.time,
+        runs: countRunsWithoutFaults(result)[id] ?? 1,
+        isNeeded: true,
+      })),
+    }),
+    ...(unneeded.length > 0 && unneeded.length === acted.length && { failsWithoutFaults: true }),
     ...(violation.crash && { stack: violation.crash.stack }),
     ...(ofService?.chart && { chart: ofService.chart }),
     lanes,
     omitted: {
       nodes: run.members.filter((node) => !speakers.includes(node) && run.isLasting(node)).length,
-      faults: acted.length - faults.length - others.length,
+      faults: undecided.length - context.length,
+      ...(unneeded.length > 0 && { unneeded: unneeded.length }),
     },
-    code: findCodeLines([...core.code, ...listClockLines(run, shown, noticed.time)], trace.origins),
+    code: [
+      ...findCodeLines(
+        [...listClockLines(run, needed, noticed.time), ...faultSteps.flatMap((step) => referToLosses(step, run))],
+        trace.origins,
+      ),
+      ...(verdict.isAboutComponents === true ? [] : listFactLines(trace.origins?.facts)),
+      ...findCodeLines(core.code, trace.origins),
+    ],
     printed: quoteOutput(run, violation, {
       speakers,
       period: { from: first, to: noticed },
       culprit: core.contest?.wrong[0]?.node,
     }),
-    damage: widenDamage(core.damage, all),
+    damage: widenDamage(core.damage, { all, causes: [...faultSteps, ...ofCode] }),
     ...(remedy !== undefined && { remedy }),
   };
 }
@@ -194,13 +198,19 @@ function findServiceSteps(
   if (verdict.checker === "finally") return run.members.some(hasPeers) ? undefined : explainBlockedWork(run, violation);
   if (!isStall(verdict)) return explainEarlyFailure(run, verdict);
   const streams = describeBackoff(violation, run) ?? describeStreams(violation, run);
-  return violation.nodes.some(hasPeers) || streams.steps.length > 0 ? undefined : explainStall(run, violation, control);
+  return violation.nodes.some(hasPeers) || streams.length > 0 ? undefined : explainStall(run, violation, control);
 }
 
-/** The ids of the faults behind some effects, and of those that the shrinker has shown to be needed. */
-function findCauses(run: ClusterRun, effects: readonly RecordId[]): Set<string> {
-  const ids = [...effects.map((effect) => run.findFault(effect)), ...listNeededFaults(run.result)];
-  return new Set(ids.filter((id) => id !== ""));
+function describeLeaders(
+  run: ClusterRun,
+  leaders: readonly Tenure[],
+  { core, ...period }: Period & { readonly core: ClusterCore },
+): AccountStep[] {
+  const marks = core.steps.flatMap((step) => step.marks);
+  const changes = describeSuccession(run, leaders, { ...period, marks });
+  // If the nodes' own roles show two leaders, that step has the cluster's words and the whole overlap.
+  const allMarks = [...marks, ...changes.flatMap((step) => step.marks)];
+  return describeTwoWriters(run, { ...period, marks: allMarks }) ?? changes;
 }
 
 /** A member that breaks a rule by its own record has usually just said why. A client's record says nothing about the place. */
@@ -218,27 +228,30 @@ function quoteOutput(
   );
 }
 
-function createCore(verdict: Verdict, run: ClusterRun, log: RequestLog): ClusterCore {
+function createCore(verdict: Verdict, run: ClusterRun): ClusterCore {
   const violation = verdict.violation as Violation;
   const { anomaly, message } = violation;
-  if (violation.steps !== undefined) return describeToldSteps(violation, violation.steps, run);
-  if (anomaly?.kind === "took-effect-twice") return describeRepeatedWrite(anomaly, run, log);
+  if (violation.steps !== undefined) {
+    const told = describeToldSteps(violation, violation.steps, run);
+    if (violation.facts?.["assertion"] !== undefined) return describeAssertion(told, violation, run);
+    return violation.facts?.["shown"] === undefined ? told : addPromisedWrite(told, verdict, run);
+  }
+  if (anomaly?.kind === "took-effect-twice") return describeRepeatedWrite(anomaly, run);
   if (anomaly !== undefined) {
-    const core = describeContradiction(anomaly, run, log);
+    const core = describeContradiction(anomaly, run);
     // A sum does not show which write it lacks, or which it has twice.
     const hasOnlySum =
       anomaly.operations.length === 1 ||
       (anomaly.tally !== undefined && anomaly.kind !== "stale-read") ||
       anomaly.kind === "wrong-total";
-    if (!hasOnlySum) return core;
+    if (!hasOnlySum) return addShownValue(core, anomaly, run);
     const noticed = core.steps.at(-1) as AccountStep;
-    const risky = anomaly.kind === "lost-write" ? describeRiskyWrites(run, log, noticed) : [];
+    const risky = anomaly.kind === "lost-write" ? describeRiskyWrites(run, noticed) : [];
     if (risky.length > 0) return addSuspects(core, risky);
     const period = { from: findLastGoodRead(anomaly, run), to: noticed };
     const isTooLarge = anomaly.kind !== "lost-write" && anomaly.kind !== "stale-read";
-    const exchange = findBrokenRound(run, period) ?? (isTooLarge ? findRepeatedCall(run, log, { period }) : undefined);
-    const causes = findCauses(run, exchange?.effects ?? []);
-    const interrupted = describeInterrupted(run, log, { until: noticed, cited: anomaly.operations, causes });
+    const exchange = findBrokenRound(run, period) ?? (isTooLarge ? findRepeatedCall(run, { period }) : undefined);
+    const interrupted = describeInterrupted(run, { until: noticed, cited: anomaly.operations });
     // The write that a sum cites is only an example, so its way says nothing about the cause.
     return addExchange(addSuspects({ ...core, contest: undefined }, interrupted), exchange);
   }
@@ -246,20 +259,28 @@ function createCore(verdict: Verdict, run: ClusterRun, log: RequestLog): Cluster
   const unreadable = describeUnreadable(run);
   const isRefused = unreadable !== undefined && operations.at(-1)?.outcome !== "ok";
   if (operations.length > 0 && !isRefused)
-    return describeContradiction({ operations, culprit: operations.length - 1, message }, run, log);
+    return describeContradiction({ operations, culprit: operations.length - 1, message }, run);
 
   const streams = describeBackoff(violation, run) ?? describeStreams(violation, run);
-  const named = addStreams(describeNamedRecords(verdict, violation, run), streams);
+  const named = describeNamedRecords(verdict, streams, run);
   if (unreadable !== undefined && named.contested === undefined && isPartOfOutage(violation, unreadable.since, run)) {
     // One step is the contradiction. The rule's own becomes its cause.
     const steps = named.steps.map(({ isBad: _, ...step }) => (operations.length > 0 ? { ...step, marks: [] } : step));
-    const effects = [...named.effects, ...unreadable.effects];
-    return { ...named, headline: unreadable.headline, steps: [...steps, unreadable.step], effects };
+    return { ...named, headline: unreadable.headline, steps: [...steps, unreadable.step] };
   }
   const isAboutClient = !violation.nodes.some((node) => run.members.includes(node));
   if (!isAboutClient || named.contested !== undefined) return named;
-  const answered = { ...named, steps: [...describeLastAnswer(run, log, violation), ...named.steps] };
-  return addSuspects(answered, describeRiskyWrites(run, log, named.damage.from));
+  const answered = { ...named, steps: [...describeLastAnswer(run, violation), ...named.steps] };
+  return addSuspects(answered, describeRiskyWrites(run, named.damage.from));
+}
+
+/** An anomaly without a write may still be about a value: one that a read has shown before another step contradicted it. */
+function addShownValue(core: ClusterCore, { operations, culprit }: Anomaly, run: ClusterRun): ClusterCore {
+  const [wrong] = core.contest?.wrong ?? [];
+  const read = operations.find(({ note }, i) => i !== culprit && note.startsWith("has "));
+  const token = /^has (\S+)/.exec(read?.note ?? "")?.[1];
+  if (core.holders.size > 0 || wrong === undefined || read === undefined || token === undefined) return core;
+  return addLostValue(core, run, { token, witness: findService(read, run).node, reader: wrong }) ?? core;
 }
 
 /** True for a process that failed, and for any violation after the last read that succeeded. */
@@ -279,34 +300,23 @@ function findLastGoodRead({ operations, culprit }: Anomaly, run: ClusterRun): Mo
   return run.findMoment(time);
 }
 
-/** Their steps replace one that only says that the same message was received. */
-function addStreams(core: ClusterCore, { steps, effects }: StreamSteps): ClusterCore {
-  const listSent = ({ marks }: AccountStep): RecordId[] =>
-    marks.flatMap((mark) => (mark.type === "message" ? mark.from.record : []));
-  const told = steps.flatMap(listSent);
-  const others = core.steps.filter((step) => !listSent(step).some((record) => told.includes(record)));
-  return { ...core, steps: [...steps, ...others], effects: [...core.effects, ...effects] };
-}
-
 function addExchange(core: ClusterCore, exchange: Exchange | undefined): ClusterCore {
   if (exchange === undefined) return core;
   return {
     ...core,
     steps: [...exchange.steps, ...core.steps],
     code: [...exchange.code, ...core.code],
-    effects: [...exchange.effects, ...core.effects],
     interrupted: exchange.interrupted,
   };
 }
 
 /** The earliest of the added steps counts as the damage. */
-function addSuspects(core: ClusterCore, suspects: readonly Suspect[]): ClusterCore {
-  const effects = [...core.effects, ...suspects.flatMap((suspect) => suspect.effects)];
-  const steps = [...suspects.map(({ effects: _, ...step }) => step).sort(byMoment), ...core.steps];
+function addSuspects(core: ClusterCore, suspects: readonly AccountStep[]): ClusterCore {
+  const steps = [...suspects.toSorted(byMoment), ...core.steps];
   const [earliest] = steps as [AccountStep];
   const nodes = steps.flatMap(({ marks }) => marks.flatMap((mark) => ("node" in mark ? [mark.node] : [])));
   const damage = suspects.length === 0 ? core.damage : { from: earliest, to: earliest };
-  return { ...core, steps, nodes: [...new Set([...nodes, ...core.nodes])], damage, effects };
+  return { ...core, steps, nodes: [...new Set([...nodes, ...core.nodes])], damage };
 }
 
 /** The first time after the damage at which the node of the damage threw away its data. */
@@ -368,11 +378,19 @@ function listMarkedNodes(mark: Mark): readonly string[] {
   return mark.type === "message" ? [mark.sender, mark.node] : [mark.node];
 }
 
-/** Adds the steps that lie close to the damage, such as the power loss just after an answer. */
-function widenDamage(damage: Period, steps: readonly AccountStep[]): Period {
-  const near = steps.filter(({ time }) => time >= damage.from.time - NEAR && time <= damage.from.time + NEAR);
+/** Adds the steps that lie close to the damage, and the faults and the steps of the code that completed it, such as the kill after an answer. */
+function widenDamage(
+  damage: Period,
+  { all, causes }: Readonly<Record<"all" | "causes", readonly AccountStep[]>>,
+): Period {
+  const near = all.filter(({ time }) => Math.abs(time - damage.from.time) <= NEAR);
   const isNearEnd = damage.to.time <= damage.from.time + NEAR;
-  const moments = [damage.from, ...(isNearEnd ? [damage.to] : []), ...near]
+  const moments = [
+    damage.from,
+    ...(isNearEnd ? [damage.to] : []),
+    ...near,
+    ...causes.filter(({ time }) => time > damage.from.time),
+  ]
     .sort(byMoment)
     .map(({ time, record }) => ({ time, record }));
   return { from: moments[0] ?? damage.from, to: moments.at(-1) ?? damage.to };

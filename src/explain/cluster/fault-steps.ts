@@ -3,15 +3,16 @@ import { findRunCatalog } from "../../catalog/catalog.ts";
 import { createNarration, list, startOfFault, withoutAbsent } from "../../sim/faults/words.ts";
 import { isForcedEnd } from "../../trace/process-ends.ts";
 import { formatSeconds } from "../../text/units.ts";
-import type { AccountStep, ContextLine, FaultMark, Moment, Period } from "../../results/cluster-explanation.ts";
+import type { AccountStep, FaultMark, Moment, Period } from "../../results/cluster-explanation.ts";
 import type { FaultRecord, PointRecord } from "../../trace/record.ts";
+import { AUDITOR } from "../../results/findings.ts";
 import type { FaultOutcome } from "../../results/result.ts";
 import { isLateStart } from "../../results/why/world-log.ts";
 import { shorten } from "../../text/words.ts";
 import { formatLength } from "../diagnosis.ts";
 import type { ClusterCore } from "./core.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
-import { describePowerLosses } from "./power-losses.ts";
+import { describeLosses } from "./power-losses.ts";
 
 /** Periods of a flapping fault that are drawn. */
 const PERIODS_MAX = 60;
@@ -38,19 +39,8 @@ export function listActedFaults(run: ClusterRun, until: Moment): ActedFault[] {
     .sort((a, b) => a.period.from.record - b.period.from.record);
 }
 
-/** A fault's step, and the lines for those of its losses that are no cause. */
-export interface DescribedFault {
-  readonly step: AccountStep;
-  readonly context: readonly ContextLine[];
-}
-
-/** @param cause  Absent for a fault that is only context, whose losses are not told. */
-export function describeFault(
-  run: ClusterRun,
-  { outcome, period }: ActedFault,
-  cause?: { readonly core: ClusterCore; readonly isNeeded: boolean },
-): DescribedFault {
-  const { core, isNeeded = false } = cause ?? {};
+/** @param core  Absent for a fault that is only context, whose losses are not told. */
+export function describeFault(run: ClusterRun, { outcome, period }: ActedFault, core?: ClusterCore): AccountStep {
   const { id, kind, spec } = outcome;
   const named = { id, kind, groups: outcome.groups, spec: { ...(spec as object), ...findDamagedFile(run, period) } };
   const fault = withoutAbsent(named, (node) => run.members.includes(node) && !run.hasRun(node, period.to));
@@ -73,27 +63,17 @@ export function describeFault(
     periods,
     ...(sides && { sides }),
   };
-  const suspects = {
-    holders: new Map<string, Moment>(),
-    ...core,
-    missers: core === undefined || core.hasNoLoss === true ? run.members : core.missers,
-    areLossesNeeded: isNeeded,
-  };
-  const losses = describePowerLosses(run, { targets: groups.flat(), at: period.from }, suspects);
+  const targets = groups.flat();
+  const losses = core && describeLosses(run, { targets, at: period.from }, core);
   // Beside a contested write, the picture shows the moment.
   const line =
-    suspects.holders.size > 0 ? undefined : run.result.story.find(({ record }) => record === period.from.record);
-  const trigger = shorten(
-    /, right (?:before|after) .*?(?=\.$|; clients |\. [A-Za-z])/.exec(line?.text ?? "")?.[0] ?? "",
-    TRIGGER_MAX,
-  );
+    (core?.holders.size ?? 0) > 0 ? undefined : run.result.story.find(({ record }) => record === period.from.record);
+  const [trigger = ""] = /, right (?:before|after) .*?(?=\.$|; clients |\. [A-Za-z])/.exec(line?.text ?? "") ?? [];
+  const moment = trigger.includes(`${AUDITOR}'s`) ? "" : shorten(trigger, TRIGGER_MAX);
   return {
-    step: {
-      ...period.from,
-      text: `${opening}${lasts}${trigger}${losses.text}.${describeForcedEnd(run, groups.flat(), period)}`,
-      marks: [mark, ...losses.marks],
-    },
-    context: losses.context.map((text) => ({ ...period.from, text })),
+    ...period.from,
+    text: `${opening}${lasts}${moment}${losses?.text ?? ""}.${describeForcedEnd(run, targets, period)}`,
+    marks: [mark, ...(losses?.marks ?? [])],
   };
 }
 

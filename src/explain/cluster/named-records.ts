@@ -3,24 +3,22 @@ import { formatEpoch } from "../../text/tokens.ts";
 import type { CitedOperation } from "../../history/anomaly.ts";
 import type { ClientOperation } from "../../history/client-operation.ts";
 import { findRunCatalog } from "../../catalog/catalog.ts";
-import type { AccountStep, ConflictMark, EventMark, Mark, MessageMark } from "../../results/cluster-explanation.ts";
+import type { AccountStep, ConflictMark, EventMark, Mark } from "../../results/cluster-explanation.ts";
 import { withSignalName } from "../../trace/crash.ts";
 import { fitLine } from "../../trace/log-lines.ts";
 import { truncate, truncateWords } from "../../trace/decoder.ts";
 import { readServer } from "../../topology/leadership.ts";
 import type { Plain } from "../../data/plain.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
-import type { InvokeRecord, PointRecord, RecordId, SentRecord, StateRecord, TraceRecord } from "../../trace/record.ts";
+import type { InvokeRecord, PointRecord, RecordId, StateRecord, TraceRecord } from "../../trace/record.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
-import { formatSeconds } from "../../text/units.ts";
 import type { Verdict, Violation } from "../../results/verdict.ts";
 import { listWords, sentence } from "../../text/words.ts";
-import { formatLength } from "../diagnosis.ts";
 import type { ClusterCore } from "./core.ts";
-import { listHandled, traceViolation } from "./causes.ts";
-import { carriesData, momentOf, type ClusterRun } from "./cluster-run.ts";
+import { momentOf, type ClusterRun } from "./cluster-run.ts";
 import { describeEarlierCrash } from "./crashes.ts";
-import { nameCarried, nameMessage } from "./message-names.ts";
+import { describeReceipt, findHandled } from "./decisions.ts";
+import { nameCarried } from "./message-names.ts";
 import { describePointEvent } from "./point-words.ts";
 import { describeLength, findOverlap, listTenures, type ContestedState } from "./roles.ts";
 
@@ -77,7 +75,12 @@ export function readOperation(call: RecordId, run: ClusterRun): CitedOperation {
   };
 }
 
-export function describeNamedRecords(verdict: Verdict, violation: Violation, run: ClusterRun): ClusterCore {
+/** @param streams  Steps about messages, which replace one that only says that the same message was received. */
+export function describeNamedRecords(verdict: Verdict, streams: readonly AccountStep[], run: ClusterRun): ClusterCore {
+  const violation = verdict.violation as Violation;
+  const told = streams.flatMap(({ marks }) =>
+    marks.flatMap((mark) => (mark.type === "message" ? mark.from.record : [])),
+  );
   const named = listNamed(violation, run);
   const own = named.find(({ id, time }) => id === violation.record && time === violation.time);
   // Equal values are what a rule of convergence asks for.
@@ -100,8 +103,11 @@ export function describeNamedRecords(verdict: Verdict, violation: Violation, run
       ? `${own.node} becomes ${conflict.words} while ${rival} still is, and both stay so ${describeLength(conflict.mark, run)}.`
       : (exit ?? sentence(truncateWords(maskSecrets(violation.message).replace(/\s+/g, " "), MESSAGE_MAX)));
   const steps: AccountStep[] = [
+    ...streams,
     ...earlier.map(({ mark, words }) => ({ ...mark.at, text: sentence(`${mark.node} ${words}`), marks: [mark] })),
-    ...(own === undefined ? [] : [...describeEarlierCrash(own, run), ...describeHandled(own, named, run)]),
+    ...(own === undefined
+      ? []
+      : [...describeEarlierCrash(own, run), ...describeHandled(own, [...told, ...named.map(({ id }) => id)], run)]),
     { ...at, text, marks: [...events, ...(conflict === undefined ? [] : [conflict.mark])], isBad: true },
   ];
   const described = last === undefined ? earlier : [...earlier, last];
@@ -113,7 +119,6 @@ export function describeNamedRecords(verdict: Verdict, violation: Violation, run
     nodes: [...new Set([...violation.nodes, ...described.map(({ mark }) => mark.node)])],
     damage: { from: at, to: at },
     holders: new Map(),
-    effects: traceViolation(violation, run),
     contested: conflict?.state,
     code: described.map(({ mark, origin }) => ({ record: origin, role: `${mark.node} ${mark.text}` })),
   };
@@ -125,27 +130,12 @@ function describeExit(end: TraceRecord, { crash }: Violation): string | undefine
   return `${end.node} ${describeProcess(end)} after it has printed "${truncateWords(maskSecrets(crash.message), MESSAGE_MAX)}".`;
 }
 
-/** A step for the message that a member was handling when it broke the rule, unless the rule names that message itself. */
-function describeHandled(own: TraceRecord, named: readonly TraceRecord[], run: ClusterRun): AccountStep[] {
-  const [delivery] = run.members.includes(own.node) ? listHandled(run, own.id) : [];
-  if (delivery?.node !== own.node || delivery.from === own.node || named.some(({ id }) => id === delivery.id))
-    return [];
-  const sent = run.trace.record(delivery.sent) as SentRecord;
-  if (!carriesData(sent)) return [];
-  const name = nameMessage(delivery, run);
-  const delay = formatLength(delivery.time - sent.time);
-  const age =
-    run.findFault(delivery.id) === "" ? "" : `, which was sent ${delay} earlier, at ${formatSeconds(sent.time)}`;
-  const mark: MessageMark = {
-    type: "message",
-    sender: sent.node,
-    node: own.node,
-    from: momentOf(sent),
-    to: momentOf(delivery),
-    fate: "delivered",
-    text: `receives ${name}`,
-  };
-  return [{ ...mark.to, text: `${own.node} receives ${name} from ${sent.node}${age}.`, marks: [mark] }];
+/** A step for the message that a member was handling when it broke the rule, unless another step has that message. */
+function describeHandled(own: TraceRecord, told: readonly RecordId[], run: ClusterRun): AccountStep[] {
+  const delivery = findHandled(run, own.node, own.id);
+  return delivery === undefined || told.includes(delivery.id) || told.includes(delivery.sent)
+    ? []
+    : [describeReceipt(delivery, run)];
 }
 
 interface DescribedRecord {

@@ -1,11 +1,13 @@
-// The words for a power loss: the last sync of each node, and those losses of its disk that the records link to the violation.
-import type { EventMark, Moment } from "../../results/cluster-explanation.ts";
+// What the end of a process has destroyed: the changes that a power loss undid, and a value that was not saved yet.
+import type { AccountStep, EventMark, Moment } from "../../results/cluster-explanation.ts";
 import { describeMissingStep } from "../../trace/disk-loss.ts";
+import { preferProject } from "../../trace/origins.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import type { PointRecord, StateRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
-import { formatCount, listWords, plural, shorten } from "../../text/words.ts";
+import { listWords, plural, shorten } from "../../text/words.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
+import type { ClusterCore, CodeReference } from "./core.ts";
 import { fact } from "./evidence.ts";
 
 const FILE_MAX = 32;
@@ -13,70 +15,87 @@ const FILES_NAMED = 3;
 /** Folders whose files no program expects to find again. */
 const SCRATCH = /^\/?(tmp|run|var\/(tmp|run|log)|dev)\/|\.(pid|lock)$/;
 
-interface Suspects {
-  /** The nodes that had the contested write, each since a moment. */
-  readonly holders: ReadonlyMap<string, Moment>;
-  /** The nodes that are known not to have had it. */
-  readonly missers?: readonly string[] | undefined;
-  /** The nodes that were stopped in the middle of a task, each with the start of that task. */
-  readonly interrupted?: ReadonlyMap<string, Moment> | undefined;
-  /** The arrival of the contested write, and the nodes whose answers contradict it. */
-  readonly contest?:
-    | { readonly write: { readonly from: Moment }; readonly wrong: readonly { readonly node: string }[] }
-    | undefined;
-  /** True if the failure needs this fault. Its losses are then part of its step, although no record links them. */
-  readonly areLossesNeeded?: boolean;
-}
-
 interface PowerLoss {
   readonly node: string;
   readonly crash: StateRecord;
   readonly sync: PointRecord | undefined;
-  /** The records of its losses, with a linked one first. Empty if none is linked to the violation. */
+  /** The records of its losses. Those that can have held the contested write come first. */
   readonly lost: readonly PointRecord[];
-  /** Its losses, if none of them is linked. */
-  readonly unlinked: readonly PointRecord[];
   /** True if it had the contested write, and has not synced since. */
   readonly isUnsynced: boolean;
 }
 
-function isEnd(state: StateRecord): boolean {
-  return isProcessRecord(state) && state.value === "down";
-}
-
 export function isPowerLoss(state: StateRecord): boolean {
-  return isEnd(state) && state.fields["reason"] === "crash";
+  return isProcessRecord(state) && state.value === "down" && state.fields["reason"] === "crash";
 }
 
-/**
- * @returns the rest of the sentence about a fault, which is empty unless it took the power from a node that matters. `context` has a
- * sentence for the losses that nothing links to the violation.
- */
-export function describePowerLosses(
+/** @returns the rest of the sentence about a needed fault, which is empty unless it has destroyed something. */
+export function describeLosses(
   run: ClusterRun,
   { targets, at }: { readonly targets: readonly string[]; readonly at: Moment },
-  suspects: Suspects,
-): { text: string; marks: EventMark[]; context: string[] } {
-  const losses = targets.flatMap((node) => findPowerLoss(run, { node, at }, suspects) ?? []);
-  const marks = losses.flatMap(markPowerLoss);
-  const context = losses.flatMap(({ node, unlinked }) =>
-    unlinked.length === 0 ? [] : `${describeLosses(node, unlinked)}.`,
-  );
-  const [only, another] = losses.filter(
-    ({ lost, unlinked, isUnsynced }) => lost.length > 0 || unlinked.length === 0 || isUnsynced,
-  );
-  if (only === undefined) return { text: "", marks: [], context };
+  core: ClusterCore,
+): { text: string; marks: EventMark[] } {
+  const losses = targets.flatMap((node) => findPowerLoss(run, { node, at }, core) ?? []);
+  const [only, another] = losses;
+  const unsaved = losses.some(({ lost }) => lost.length > 0) ? undefined : describeUnsaved(run, { targets, at }, core);
+  if (unsaved !== undefined || only === undefined) return unsaved ?? { text: "", marks: [] };
+  const text = another === undefined ? describeOne(only, targets) : describeSeveral(losses, targets);
+  return { text, marks: losses.flatMap(markPowerLoss) };
+}
+
+/** For the node that took a value and later contradicts it, if it had not begun or not finished to save it. */
+function describeUnsaved(
+  run: ClusterRun,
+  { targets, at }: { readonly targets: readonly string[]; readonly at: Moment },
+  { contest }: ClusterCore,
+): { text: string; marks: EventMark[] } | undefined {
+  if (contest?.unsaved === undefined) return undefined;
+  const { node, from } = contest.write;
+  const end = run.listEnds(node).find(({ id }) => id > from.record);
+  const isLoser = targets.includes(node) && contest.wrong.some((answer) => answer.node === node);
+  if (!isLoser || end?.time !== at.time || !run.hasDisk(node)) return undefined;
+  const hasBegun = run.writesOf(node).some(({ id }) => id > from.record && id < end.id);
+  const isSyncing = run
+    .diskOf(node)
+    .some(({ id, cause, name }) => name === "disk.sync" && cause < end.id && id > end.id);
+  if (run.hasSynced(node, { from, to: momentOf(end) }) || (hasBegun && !isSyncing)) return undefined;
   return {
-    text: another === undefined ? describeOne(only, targets) : describeSeveral(losses, targets),
-    marks,
-    context,
+    text: `; ${targets.length === 1 ? "it" : node} loses ${contest.unsaved}, which it has not ${hasBegun ? "finished saving" : "saved"}`,
+    marks: [{ type: "event", node, at: momentOf(end), text: `loses ${contest.unsaved}`, isBad: true }],
   };
+}
+
+/** The lines that wrote the file whose loss a step names. */
+export function referToLosses({ marks }: AccountStep, run: ClusterRun): CodeReference[] {
+  const [record = -1] = marks.flatMap((mark) =>
+    mark.type === "event" && mark.isBad ? (mark.evidence?.records ?? []) : [],
+  );
+  const loss = record < 0 ? undefined : run.trace.record(record);
+  if (loss?.kind !== "point" || loss.name !== "disk.lost") return [];
+  const change = findLostChange(loss, run);
+  const stack = preferProject(run.trace.origins?.points.find((point) => point.record === change?.id)?.stack ?? []);
+  const role = `${loss.node} ${change?.name === "disk.rename" ? "renames the file to" : "writes"} ${nameFile(loss)}`;
+  const caller = stack.filter(({ file }) => file !== stack[0]?.file).slice(0, 1);
+  return [
+    { record, role, stack: stack.slice(0, 1) },
+    { record, role: "called from here", stack: caller, isAside: true },
+  ];
+}
+
+function findLostChange(loss: PointRecord, run: ClusterRun): PointRecord | undefined {
+  const changes = loss.fields["what"] === "rename" ? run.renames : run.writesOf(loss.node);
+  const isOwn = (change: PointRecord): boolean => change.node === loss.node && change.id < loss.id;
+  // An open file is still written under the name that it had before a rename.
+  const { from } = run.renames.findLast((rename) => isOwn(rename) && isSameFile(rename, loss))?.fields ?? {};
+  return changes.findLast(
+    (change) => isOwn(change) && (isSameFile(change, loss) || change.fields["path"] === (from ?? null)),
+  );
 }
 
 function findPowerLoss(
   run: ClusterRun,
   { node, at }: { readonly node: string; readonly at: Moment },
-  { holders, missers = [], interrupted, contest, areLossesNeeded = false }: Suspects,
+  { holders, missers = [], interrupted, contest }: ClusterCore,
 ): PowerLoss | undefined {
   const crash = run
     .statesOf(node)
@@ -87,19 +106,17 @@ function findPowerLoss(
   // A real server that has its own pack may keep its files apart from the simulated disk, so that no sync is recorded.
   // The same goes for any node of a live run.
   const hasRealFiles = !run.isOwnCode(node) || run.result.live !== undefined;
-  if (hasRealFiles && run.diskOf(node).length === 0 && run.writesOf(node).length === 0) return undefined;
+  if (hasRealFiles && !run.hasDisk(node)) return undefined;
   const disk = run.diskOf(node);
   const sync = disk.findLast(({ name, id }) => name === "disk.sync" && id < crash.id);
   const all = listLosses(run, crash);
   const isUnsynced = since !== undefined && (sync?.id ?? -1) < since.record;
-  // Beside a contested write, a node that is not known to have lost anything is no part of the failure.
-  if (holders.size > 0 && !isUnsynced && all.length === 0) return undefined;
+  if (!isUnsynced && all.length === 0) return undefined;
   const asked = contest?.wrong.some((answer) => answer.node === node) === true ? contest.write.from : undefined;
   const linked = listLinkedLosses(run, crash, since ?? asked ?? interrupted?.get(node));
-  const named = linked.length > 0 || !areLossesNeeded ? linked : all;
-  if (named.length === 0) return { node, crash, sync, lost: [], unlinked: all, isUnsynced };
+  const named = linked.length > 0 ? linked : all;
   const others = all.filter((loss) => named.every(({ id }) => id !== loss.id));
-  return { node, crash, sync, lost: [...joinFiles(named), ...others], unlinked: [], isUnsynced };
+  return { node, crash, sync, lost: [...joinFiles(named), ...others], isUnsynced };
 }
 
 /** One record for the bytes of several files, since nothing shows which of them mattered. A failed sync keeps its own words. */
@@ -115,7 +132,13 @@ function joinFiles(losses: readonly PointRecord[]): readonly PointRecord[] {
 
 function listLosses(run: ClusterRun, crash: StateRecord): PointRecord[] {
   const lost = run.diskOf(crash.node).filter(({ name, time }) => name === "disk.lost" && time === crash.time);
-  return joinLosses(lost).sort((a, b) => weighLoss(b) - weighLoss(a));
+  const addSource = (loss: PointRecord): PointRecord => {
+    const from = loss.fields["what"] === "rename" ? findLostChange(loss, run)?.fields["from"] : undefined;
+    return from === undefined ? loss : { ...loss, fields: { ...loss.fields, from } };
+  };
+  return joinLosses(lost)
+    .map(addSource)
+    .sort((a, b) => weighLoss(b) - weighLoss(a));
 }
 
 /**
@@ -125,7 +148,7 @@ function listLosses(run: ClusterRun, crash: StateRecord): PointRecord[] {
  *
  * @param since  The arrival of that write.
  */
-export function listLinkedLosses(run: ClusterRun, crash: StateRecord, since: Moment | undefined): PointRecord[] {
+function listLinkedLosses(run: ClusterRun, crash: StateRecord, since: Moment | undefined): PointRecord[] {
   const { node } = crash;
   const nextEnd = run.listEnds(node).find(({ id }) => id > crash.id);
   const isBlamed = run.createBlameTest(node, { from: crash.id, to: nextEnd?.id ?? Infinity });
@@ -176,14 +199,14 @@ function describeOne({ node, sync, lost, isUnsynced }: PowerLoss, targets: reado
   const subject = isAlone ? "it" : node;
   const [first] = lost;
   // The time of a file's last sync says nothing about a name.
-  if (first !== undefined && isOfName(first)) return `; ${describeLosses(node, lost)}`;
+  if (first !== undefined && isOfName(first)) return `, which ${describeUndoing(lost, isAlone ? "" : ` on ${node}`)}`;
   const isOfOther = first !== undefined && sync !== undefined && !isUnsynced && !isSameFile(sync, first);
   const before = isUnsynced ? ", before the write arrived" : "";
   const synced =
     sync === undefined
       ? `${subject} has never synced its disk`
       : `${isAlone ? "its" : `${node}'s`} last sync${isOfOther ? ", of another file," : ""} was at ${formatSeconds(sync.time)}${before}`;
-  return `; ${synced}${first === undefined ? "" : `, and ${describeLosses("it", lost)}`}`;
+  return `; ${synced}${first === undefined ? "" : `, and ${describeFiles("it", lost)}`}`;
 }
 
 function describeSeveral(losses: readonly PowerLoss[], targets: readonly string[]): string {
@@ -200,28 +223,38 @@ function describeSeveral(losses: readonly PowerLoss[], targets: readonly string[
     const bytes = countBytes(others.flatMap(({ lost }) => lost));
     const amount = bytes === 0 ? "unsynced changes too" : `another ${plural(bytes, "byte")}`;
     const ofOthers = `, and ${listWords(others.map(({ node }) => node))} ${others.length > 1 ? "lose" : "loses"} ${amount}`;
-    clauses.push(describeLosses(example.node, example.lost) + (others.length === 0 ? "" : ofOthers));
+    clauses.push(describeFiles(example.node, example.lost) + (others.length === 0 ? "" : ofOthers));
   }
   return clauses.map((clause) => `; ${clause}`).join("");
 }
 
-/** A clause about all losses of one node: `it loses 5,000 unsynced bytes of state (and 8 more bytes)`. */
-function describeLosses(subject: string, lost: readonly PointRecord[]): string {
-  const [first, ...others] = lost as [PointRecord, ...PointRecord[]];
+/** A clause about all losses of one node: `it loses 5,000 unsynced bytes of state (and 8 bytes of other files)`. */
+function describeFiles(subject: string, lost: readonly PointRecord[]): string {
+  const [first] = lost as [PointRecord];
+  if (isOfName(first)) return `that ${describeUndoing(lost, ` on ${subject}`)}`;
+  const reason = hasRareReason(first) ? `: ${describeMissingStep(first.fields) ?? ""}` : "";
+  return `${subject} loses ${nameLoss(first)}${describeRest(lost)}${reason}`;
+}
+
+/** `undoes the rename of data.tmp to data.gz, since the folder was not synced`. */
+function describeUndoing(lost: readonly PointRecord[], where: string): string {
+  const [first] = lost as [PointRecord];
+  const { what, from } = first.fields;
+  const change = what === "rename" ? "rename" : what === "remove" ? "removal" : "creation";
+  // Such as an option that Node.js has ignored.
+  const [remarks = ""] = / \(.*\)$/.exec(describeMissingStep(first.fields) ?? "") ?? [];
+  const source = typeof from === "string" ? `${shorten(from.replace(/^.*\//, ""), FILE_MAX)} to ` : "";
+  return `undoes the ${change} of ${source}${nameFile(first)}${where}${describeRest(lost)}, since the folder was not synced${remarks}`;
+}
+
+function describeRest([, ...others]: readonly PointRecord[]): string {
   const bytes = countBytes(others);
   const names = others.filter(isOfName).length;
-  const rest = listWords([
-    ...(bytes > 0 ? [`${plural(bytes, "byte")}${isOfName(first) ? "" : " of other files"}`] : []),
-    ...(names > 0
-      ? [
-          `${formatCount(names)} ${isOfName(first) ? "more " : ""}${names > 1 ? "changes of names" : "change of a name"}`,
-        ]
-      : []),
-  ]);
-  const step = describeMissingStep(first.fields) ?? "";
-  if (isOfName(first)) return `${step}, so ${subject} loses that change${rest === "" ? "" : `, with ${rest}`}`;
-  const reason = hasRareReason(first) ? `: ${step}` : "";
-  return `${subject} loses ${nameLoss(first)}${rest === "" ? "" : ` (and ${rest})`}${reason}`;
+  const rest = [
+    bytes > 0 && `${plural(bytes, "byte")} of other files`,
+    names > 0 && plural(names, "change of a name", "changes of names"),
+  ].filter((part) => part !== false);
+  return rest.length === 0 ? "" : ` (and ${listWords(rest)})`;
 }
 
 /** "Unsynced" already names the usual missing step. */

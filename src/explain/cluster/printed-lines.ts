@@ -87,10 +87,8 @@ export function choosePrintedLines(
     findShape,
   );
   const count = ({ shape }: RatedLine): number => counts.get(shape)?.length ?? 0;
-  // A rare line may be a part of a longer message, so it is shown only where no line has a topic.
-  const hasTopic = rated.some(({ topic }) => topic > 0);
   const unusual = rated
-    .filter(({ topic }) => topic > 0 || !hasTopic)
+    .filter(({ topic }) => topic > 0)
     .sort((a, b) => b.score - a.score || count(a) - count(b) || b.line.id - a.line.id)
     .filter(({ shape }) => (shown.set(shape, (shown.get(shape) ?? 0) + 1).get(shape) ?? 0) <= ALIKE_MAX)
     .map(({ line }) => line);

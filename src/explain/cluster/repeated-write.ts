@@ -4,7 +4,6 @@ import { identityOf } from "../../history/client-operation.ts";
 import type { AccountStep } from "../../results/cluster-explanation.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import { plural } from "../../text/words.ts";
-import type { RequestLog } from "../request-log.ts";
 import type { ClusterCore } from "./core.ts";
 import { describeCulprit, describeGroup } from "./anomaly-steps.ts";
 import { findRepeatedCall, findResentValue } from "./broken-exchanges.ts";
@@ -18,8 +17,8 @@ import { toToken } from "./value-search.ts";
 /** A history alone cannot rule this out, but the records of a run can. */
 const OR_LOST = ", or a later one was lost";
 
-export function describeRepeatedWrite(anomaly: Anomaly, run: ClusterRun, log: RequestLog): ClusterCore {
-  const served = anomaly.operations.map((operation) => ({ operation, service: findService(operation, run, log) }));
+export function describeRepeatedWrite(anomaly: Anomaly, run: ClusterRun): ClusterCore {
+  const served = anomaly.operations.map((operation) => ({ operation, service: findService(operation, run) }));
   const culprit = served[anomaly.culprit] as Served;
   const newer = served.find(({ operation }) => operation.note.startsWith("replaces ")) as Served;
   const firstReads = served.filter(({ operation }) => operation.note === "sees the first effect");
@@ -33,9 +32,7 @@ export function describeRepeatedWrite(anomaly: Anomaly, run: ClusterRun, log: Re
   const period = { from: write.service.from, to: culprit.service.to };
   const sent = { node: write.service.node, period, since: firstRead.service.to };
   const exchange =
-    token === undefined
-      ? undefined
-      : (findRepeatedCall(run, log, { period, token }) ?? findResentValue(run, token, sent));
+    token === undefined ? undefined : (findRepeatedCall(run, { period, token }) ?? findResentValue(run, token, sent));
   const seen = describeGroup([firstRead]);
   const more =
     firstReads.length > 1
@@ -62,9 +59,8 @@ export function describeRepeatedWrite(anomaly: Anomaly, run: ClusterRun, log: Re
     nodes: [...new Set([write, newer, culprit].map(({ service }) => service.node))],
     damage: { from: write.service.from, to: write.service.from },
     holders: new Map(),
-    effects: exchange?.effects ?? [],
     code: exchange?.code ?? [],
-    hasNoLoss: isPlain,
+    missers: isPlain ? run.members : undefined,
   };
 }
 

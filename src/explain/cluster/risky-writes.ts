@@ -3,10 +3,8 @@ import type { CitedOperation } from "../../history/anomaly.ts";
 import type { Call, CallEvent } from "../../trace/calls/call.ts";
 import type { AccountStep, Moment, WritesMark } from "../../results/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
-import type { RecordId } from "../../trace/record.ts";
 import type { Violation } from "../../results/verdict.ts";
 import { listWords, plural } from "../../text/words.ts";
-import type { RequestLog } from "../request-log.ts";
 import { describeCall } from "../step-text.ts";
 import { markOperation, sampleMoments } from "./anomaly-steps.ts";
 import type { ClusterRun } from "./cluster-run.ts";
@@ -17,35 +15,36 @@ import { findService } from "./served-operations.ts";
 
 type Confirmed = Call & { readonly answered: CallEvent };
 
-/** A step, with the records of the faults that it speaks of. */
-export type Suspect = AccountStep & { readonly effects: readonly RecordId[] };
-
 const CALL_MAX = 48;
 const INTERRUPTED_MAX = 2;
 /** Time in which a script reads an answer and fails, µs. */
 const REACTION = 20_000;
 
 /** For each node, the writes that it confirmed while it was cut off from a majority, or between its last sync and a power loss. */
-export function describeRiskyWrites(run: ClusterRun, log: RequestLog, until: Moment): Suspect[] {
+export function describeRiskyWrites(run: ClusterRun, until: Moment): AccountStep[] {
   const isClient = (node: string): boolean =>
     !run.members.includes(node) || (run.isOwnCode(node) && run.topology.listPeers(node).length === 0);
   const clients = new Set(run.result.nodes.map(({ id }) => id).filter(isClient));
-  const writes = log.calls
+  const writes = run.log.calls
     .map(({ call }) => call)
     .filter((call): call is Confirmed => isConfirmedWrite(call) && clients.has(call.from))
     .filter(({ answered }) => answered.record <= until.record);
   return [...Map.groupBy(writes, ({ to }) => to)].flatMap(([node, own]) => {
     const peers = run.topology.listPeers(node);
     const listCutPeers = ({ answered }: Confirmed): string[] =>
-      peers.filter((peer) => run.findCut(node, peer, answered));
+      peers.filter((peer) => {
+        const cut = run.findCut(node, peer, answered);
+        return cut !== undefined && !run.isRuledOut(cut.id);
+      });
     const alone = own.filter((call) => peers.length > 0 && 2 * listCutPeers(call).length >= peers.length + 1);
     const [first] = alone;
     if (first !== undefined) {
       const cutOff = `While it is cut off from ${listWords(listCutPeers(first))}`;
-      const effects = peers.flatMap((peer) => run.findCut(node, peer, first.answered)?.id ?? []);
-      return [{ ...describeWrites(alone, { opening: cutOff, label: "confirmed while cut off" }), effects }];
+      return [describeWrites(alone, { opening: cutOff, label: "confirmed while cut off" })];
     }
-    const crash = run.statesOf(node).findLast((state) => isPowerLoss(state) && state.id < until.record);
+    const crash = run
+      .statesOf(node)
+      .findLast((state) => isPowerLoss(state) && state.id < until.record && !run.isRuledOut(state.id));
     if (crash === undefined || run.writesOf(node).length === 0) return [];
     const sync = run.diskOf(node).findLast(({ name, id }) => name === "disk.sync" && id < crash.id)?.id ?? -1;
     const unsynced = own.filter(
@@ -53,12 +52,7 @@ export function describeRiskyWrites(run: ClusterRun, log: RequestLog, until: Mom
     );
     return unsynced.length === 0
       ? []
-      : [
-          {
-            ...describeWrites(unsynced, { opening: "Without a sync", label: "confirmed without a sync" }),
-            effects: [crash.id],
-          },
-        ];
+      : [describeWrites(unsynced, { opening: "Without a sync", label: "confirmed without a sync" })];
   });
 }
 
@@ -91,18 +85,13 @@ function nameCall(call: Call): string {
   return truncateWords(describeCall(call, { isBare: false }), CALL_MAX);
 }
 
-/** The writes that were under way when one of the faults that are causes last stopped a process, if they are few. */
+/** The writes that were under way when a needed fault last stopped a process, if they are few. */
 export function describeInterrupted(
   run: ClusterRun,
-  log: RequestLog,
-  {
-    until,
-    cited,
-    causes,
-  }: { readonly until: Moment; readonly cited: readonly CitedOperation[]; readonly causes: ReadonlySet<string> },
-): Suspect[] {
+  { until, cited }: { readonly until: Moment; readonly cited: readonly CitedOperation[] },
+): AccountStep[] {
   const ends = run.members.flatMap((node) => run.listEnds(node).map(({ id }) => id));
-  const stop = Math.max(-1, ...ends.filter((id) => id < until.record && causes.has(run.findFault(id))));
+  const stop = Math.max(-1, ...ends.filter((id) => id < until.record && run.isCause(id)));
   const open = [...run.completions.values()]
     .filter(({ invoke, id, outcome }) => invoke < stop && id > stop && outcome !== "fail")
     .map(({ invoke }) => readOperation(invoke, run))
@@ -113,22 +102,16 @@ export function describeInterrupted(
     open.some(({ call }) => cited.some((one) => one.call === call))
   )
     return [];
-  const served = open.map((operation) => ({ operation, service: findService(operation, run, log) }));
+  const served = open.map((operation) => ({ operation, service: findService(operation, run) }));
   const names = served.map(({ operation, service }) => `${nameChange(operation)} at ${service.node}`);
   const text = `At that moment, ${listWords(names)} ${names.length > 1 ? "are" : "is"} under way.`;
-  return [
-    { time: run.trace.time(stop), record: stop, text, marks: served.map((one) => markOperation(one)), effects: [] },
-  ];
+  return [{ time: run.trace.time(stop), record: stop, text, marks: served.map((one) => markOperation(one)) }];
 }
 
 /** The answer on which a client failed at once. If a service read that from one server, the answer of that server. */
-export function describeLastAnswer(
-  run: ClusterRun,
-  log: RequestLog,
-  { nodes: [client = ""], time }: Violation,
-): AccountStep[] {
+export function describeLastAnswer(run: ClusterRun, { nodes: [client = ""], time }: Violation): AccountStep[] {
   if (run.members.includes(client)) return [];
-  const step = log.calls.findLast(
+  const step = run.log.calls.findLast(
     ({ call: { from, returned } }) => from === client && returned !== undefined && returned.time <= time,
   );
   if (step === undefined || time - (step.call.returned?.time ?? 0) > REACTION) return [];

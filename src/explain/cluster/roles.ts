@@ -127,7 +127,16 @@ export function listBands(
     const text = STOPS.get(String(state.fields["reason"])) ?? state.value;
     return [{ from: momentOf(state), to: next === undefined ? run.end : momentOf(next), text, tone: "stopped" }];
   });
-  return [...states, ...inferred, ...stops];
+  // Without a role, the acknowledged writes show that two nodes lead.
+  const writing = (key === "role" ? [] : listTwoLeaders(run.result, run.trace.annotations))
+    .filter(({ nodes }) => nodes.includes(node))
+    .map(({ from, to }): LaneBand => ({
+      from: inferred.find((band) => band.from.time < from && band.to.time >= from)?.from ?? run.findMoment(from),
+      to: run.findMoment(to),
+      text: "acts as leader",
+      tone: "leader",
+    }));
+  return [...states, ...inferred, ...writing, ...stops];
 }
 
 const BACKEND = "backend>";

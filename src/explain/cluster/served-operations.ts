@@ -3,7 +3,6 @@ import type { ClientOperation } from "../../history/client-operation.ts";
 import type { Call } from "../../trace/calls/call.ts";
 import type { Moment, Period } from "../../results/cluster-explanation.ts";
 import type { DeliveredRecord, RecordId, SentRecord } from "../../trace/record.ts";
-import type { RequestLog } from "../request-log.ts";
 import { carriesData, momentOf, type ClusterRun } from "./cluster-run.ts";
 
 type Operation = Pick<ClientOperation, "process" | "node" | "call" | "return" | "outcome">;
@@ -25,7 +24,7 @@ const HOPS_MAX = 6;
 /** Records after a call that are searched for its request. */
 const SCAN_MAX = 50_000;
 
-export function findService(operation: Operation, run: ClusterRun, log: RequestLog): Service {
+export function findService(operation: Operation, run: ClusterRun): Service {
   const { trace } = run;
   const { process: client, call } = operation;
   const last = operation.return ?? trace.count - 1;
@@ -51,7 +50,7 @@ export function findService(operation: Operation, run: ClusterRun, log: RequestL
   const to = at(answer !== undefined && answer > from.record ? answer : last);
   const direct = { node, from, to, hasArrived: arrival !== undefined, answer };
 
-  const behind = findCallBehind({ client, node, first: call, last }, run, log);
+  const behind = findCallBehind({ client, node, first: call, last }, run);
   if (behind?.received === undefined) return direct;
   const answered = operation.outcome === "info" ? undefined : behind.answered;
   const end = answered ?? to;
@@ -83,10 +82,9 @@ function findResponder(
 function findCallBehind(
   { client, node, first, last }: { client: string; node: string; first: RecordId; last: RecordId },
   run: ClusterRun,
-  log: RequestLog,
 ): Call | undefined {
   if (!run.isOwnCode(node) || run.topology.listPeers(node).length > 0) return undefined;
-  const inbound = log.calls.filter(
+  const inbound = run.log.calls.filter(
     ({ record, call }) => record >= first && record <= last && call.from === client && call.to === node,
   );
   // Two sessions of one client may overlap. The first request after the call is then the operation's own.

@@ -1,11 +1,11 @@
 // Follows the contested write from the node that served it to the others: which received it, and which message was dropped or never sent.
 import type { CitedOperation } from "../../history/anomaly.ts";
-import { isInference, type MessageMark, type Moment } from "../../results/cluster-explanation.ts";
+import { isInference, type AccountStep, type MessageMark, type Moment } from "../../results/cluster-explanation.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import type { InvokeRecord, RecordId } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { listWords } from "../../text/words.ts";
-import { describeCatchUp, type CatchUp } from "./catch-up.ts";
+import { describeCatchUp } from "./catch-up.ts";
 import { carriesData, momentOf, type ClusterRun, type Transfer } from "./cluster-run.ts";
 import { inference } from "./evidence.ts";
 import { readInvocation } from "./named-records.ts";
@@ -27,7 +27,7 @@ export interface Spread {
   /** True if it is known to have reached none of the peers. */
   readonly isStranded: boolean;
   /** Present if the node that missed it was reached again. */
-  readonly catchUp?: CatchUp | undefined;
+  readonly catchUp?: AccountStep | undefined;
 }
 
 interface Inquiry {
@@ -54,11 +54,16 @@ const PAST_MAX = 100_000;
 /**
  * @param options.reader  The service of the operation that missed the write.
  * @param options.readers  The nodes that served the other operations of the anomaly.
+ * @param options.witness  A node that is known to have had the value, so that any message to it with the value counts.
  */
 export function followWrite(
   write: ContestedWrite,
   run: ClusterRun,
-  { reader, readers }: { readonly reader: Service; readonly readers: readonly string[] },
+  {
+    reader,
+    readers,
+    witness,
+  }: { readonly reader: Service; readonly readers: readonly string[]; readonly witness?: string },
 ): Spread {
   const { operation, service } = write;
   const holders = new Map([[service.node, service.from]]);
@@ -78,7 +83,7 @@ export function followWrite(
     value: written === undefined ? `the ${operation.f === "remove" ? "removal" : operation.f}` : showBriefly(written),
   };
 
-  const marks = followCarriers(inquiry, holders);
+  const marks = followCarriers(inquiry, holders, witness);
   const peers = run.topology.listReplicas(service.node);
   // A primary and its backup may be two files. A service and its database are no copies of each other.
   const linked = readers.filter(
@@ -121,7 +126,7 @@ function findCatchUp(
   node: string,
   { run, transfers, carriers, value, since }: Inquiry & { readonly since: RecordId },
   holders: Spread["holders"],
-): CatchUp | undefined {
+): AccountStep | undefined {
   const arrived = transfers.filter(
     ({ sent, end }) => sent.to === node && carriesData(sent) && end?.kind === "delivered" && !run.isRefused(end),
   );
@@ -169,12 +174,17 @@ function searchValue(operation: CitedOperation, transfers: readonly Transfer[], 
 }
 
 /** For each node, the first message with the value from a node that has it. Adds the receivers to `holders`. */
-function followCarriers({ run, transfers, carriers, value }: Inquiry, holders: Map<string, Moment>): MessageMark[] {
+function followCarriers(
+  { run, transfers, carriers, value }: Inquiry,
+  holders: Map<string, Moment>,
+  witness?: string,
+): MessageMark[] {
   const marks = new Map<string, MessageMark>();
   for (const transfer of transfers) {
     const { sent, end } = transfer;
     const hasIt = (holders.get(sent.node)?.record ?? Infinity) < sent.id;
-    if (end === undefined || !hasIt || holders.has(sent.to) || carriers?.certain.has(transfer) !== true) continue;
+    const isCarrier = carriers?.[sent.to === witness ? "possible" : "certain"].has(transfer) === true;
+    if (end === undefined || !hasIt || holders.has(sent.to) || !isCarrier) continue;
     const dropped = marks.get(sent.to);
     const route = {
       type: "message",
@@ -250,7 +260,7 @@ function findUnsent(node: string, { service, transfers, carriers, value }: Inqui
 }
 
 /** True for a copy of a write that arrived long after its acknowledgement. */
-export function isLate({ fate, to }: MessageMark, write: Service): boolean {
+function isLate({ fate, to }: MessageMark, write: Service): boolean {
   return fate === "delivered" && to.time > write.to.time + LATE;
 }
 

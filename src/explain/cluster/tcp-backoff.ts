@@ -1,11 +1,10 @@
 // A deadline that passed while TCP paused. It doubles its pause after each lost attempt, so a connection stays silent long after its link has healed.
-import type { EventMark } from "../../results/cluster-explanation.ts";
+import type { AccountStep, EventMark } from "../../results/cluster-explanation.ts";
 import { replayTrace } from "../../trace/listeners.ts";
 import type { DroppedRecord, TraceRecord } from "../../trace/record.ts";
 import { predictRetransmission } from "../../trace/retransmission.ts";
 import { formatSeconds } from "../../text/units.ts";
 import type { Violation } from "../../results/verdict.ts";
-import type { StreamSteps } from "./broken-streams.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
 
 /** A segment that was dropped, with all its attempts. */
@@ -15,7 +14,7 @@ interface Stall {
 }
 
 /** @returns `undefined` unless the violation is a deadline, at which a connection of its nodes waited for a retransmission after a fault. */
-export function describeBackoff(violation: Violation, run: ClusterRun): StreamSteps | undefined {
+export function describeBackoff(violation: Violation, run: ClusterRun): AccountStep[] | undefined {
   const { record, time, nodes } = violation;
   const { trace } = run;
   const isDeadline = record < 0 || record >= trace.count || trace.time(record) < time;
@@ -26,14 +25,14 @@ export function describeBackoff(violation: Violation, run: ClusterRun): StreamSt
       continue;
     const dueAt = predictRetransmission(trace.time(previous.sent), trace.time(last.sent));
     const fault = run.findFault(last.id);
-    if (dueAt <= time || fault === "" || run.findEnd(fault).time >= time) continue;
+    if (dueAt <= time || fault === "" || run.isRuledOut(last.id) || run.findEnd(fault).time >= time) continue;
     // A segment that is dropped after the end of its fault is on a connection that will never work again.
     if (run.findEnd(fault).time < trace.time(last.sent)) continue;
     const mark: EventMark = { type: "event", node: last.from, at: momentOf(last), text: "TCP backs off" };
     const text =
       `The connection from ${last.from} to ${last.node} still waits for TCP's next retransmission, which is due at ${formatSeconds(dueAt)}: ` +
       `the fault ${fault} dropped ${drops.length} attempts, and TCP doubles its pause after each.`;
-    return { steps: [{ ...mark.at, text, marks: [mark] }], effects: [last.id] };
+    return [{ ...mark.at, text, marks: [mark] }];
   }
   return undefined;
 }

@@ -38,8 +38,6 @@ export function describeToldSteps(violation: Violation, told: readonly Change[],
     nodes: [...new Set([...violation.nodes, ...told.map(({ node }) => node)])],
     damage: { from: since, to: since },
     holders: new Map(),
-    effects: told.flatMap(({ effects = [] }) => effects),
-    hasNoLoss: true,
     code: told.filter(({ hasCode, stack }) => hasCode ?? stack).flatMap((step) => referToCode(step, run)),
   };
 }

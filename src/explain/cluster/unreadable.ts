@@ -3,7 +3,7 @@ import { readServer } from "../../topology/leadership.ts";
 import type { AccountStep, EventMark } from "../../results/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
 import type { Plain } from "../../data/plain.ts";
-import type { CompleteRecord, InvokeRecord, Micros, RecordId } from "../../trace/record.ts";
+import type { CompleteRecord, InvokeRecord, Micros } from "../../trace/record.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { formatCount, plural } from "../../text/words.ts";
@@ -23,8 +23,6 @@ export interface Unreadable {
   readonly step: AccountStep;
   /** The end of the last read that succeeded. */
   readonly since: Micros;
-  /** The end of a process that lies between that read and the first one that failed. */
-  readonly effects: readonly RecordId[];
 }
 
 interface Completed {
@@ -67,12 +65,7 @@ export function describeUnreadable(run: ClusterRun): Unreadable | undefined {
     isBad: true,
   };
   const text = `No read succeeds${since}, so ${writes} cannot be read. After the faults, all ${plural(errors.length, "attempt")} fail, ${formatCount(commonest?.length ?? 0)} of them with ${quote}.`;
-  const ends = run.members.flatMap((node) => run.listEnds(node)).filter(({ id }) => run.findFault(id) !== "");
-  const next = ends.filter(({ id }) => id > lastSuccess).sort((a, b) => a.id - b.id)[0];
-  // If a read failed before that end, the outage had begun already.
-  const isFirst = reads.every(({ end }) => end.id <= lastSuccess || end.id > (next?.id ?? 0));
   return {
-    effects: next !== undefined && isFirst ? [next.id] : [],
     since: lastSuccess < 0 ? 0 : run.trace.time(lastSuccess),
     headline: `${writes} cannot be read: the clients get ${quote}`,
     step: { ...mark.at, text, marks: [mark], isBad: true, evidence: fact(errors.map(momentOf)) },

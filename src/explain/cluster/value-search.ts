@@ -118,8 +118,16 @@ function chooseFields(
   return rated.filter(({ isPrompt, delay }) => isPrompt || delay === soonest).map(({ field }) => field);
 }
 
+export function hasToken(record: Pick<SentRecord, "message">, token: string): boolean {
+  return (
+    readText(record)
+      .match(TOKEN)
+      ?.some((word) => word === token) === true
+  );
+}
+
 /** The payload without the headers of a text protocol, whose lengths and dates are no values. */
-function readText({ message }: SentRecord): string {
+export function readText({ message }: Pick<SentRecord, "message">): string {
   const { data } = message;
   const text = typeof data === "string" ? data : JSON.stringify(message);
   return text.slice(0, TEXT_MAX).replace(/^[A-Za-z-]+: .*\r\n/gm, "");

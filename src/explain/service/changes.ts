@@ -117,9 +117,8 @@ function findKeptLock(stall: Stall): Change[] {
     const grant = calls.find(({ call }) => call === granted.call);
     const text = `${node} gets ${nameLock(lease, activity)}${formatPlace(grant)}, and does not release it. ${describeKeeping(lease, stall)}`;
     const place = grant === undefined ? { ...lease.granted, node } : placeAt(grant);
-    const effects = lease.exited ? [lease.exited.record] : [];
     return [
-      { ...place, text: text.trim(), label: "gets the lock", obstacle: "kept-lock", isAction: true, effects },
+      { ...place, text: text.trim(), label: "gets the lock", obstacle: "kept-lock", isAction: true },
       describeWaits(waits, lease, stall),
     ];
   }
@@ -313,8 +312,7 @@ function findSilence(stall: Stall, connections: ConnectionChanges): Change | und
   const text = `${opening}${connections.describeFate(latest, sign.record)} The process runs on${rest}.${stops && ` Also stopped after an error: ${stops}.`}`;
   // The outermost line of the task is its loop.
   const loop = step.stack.length > 1 && { stack: step.stack.slice(-1) };
-  const effects = connections.listBreakingFaults(step);
-  return { ...placeAt(sign), text, label: "stops trying", isAction: true, effects, others, ...loop };
+  return { ...placeAt(sign), text, label: "stops trying", isAction: true, others, ...loop };
 }
 
 /** The errors in which the last attempts of the other replicas ended, so that none of them does the work. */

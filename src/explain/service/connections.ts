@@ -4,10 +4,8 @@ import { nameConnection, type CallEnds } from "../../trace/calls/call.ts";
 import { replayTrace } from "../../trace/listeners.ts";
 import type { DeliveredRecord, RecordId, SentRecord, TraceRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
-import { listCausingFaults } from "../../results/why/fault-effects.ts";
 import { plural } from "../../text/words.ts";
 import { formatLength } from "../diagnosis.ts";
-import type { CallStep } from "../request-log.ts";
 import { formatPlace, livesOn, placeAt, type Change, type Stall } from "./stall-facts.ts";
 import { isSlow, type WorkSeries } from "./work-series.ts";
 
@@ -64,7 +62,6 @@ export class ConnectionChanges {
             text,
             label: `${work.label}, no answer`,
             obstacle: "endless-wait",
-            effects: loss ? [loss.id, ...listCausingFaults([loss], activity.trace)] : [],
           },
         ];
       }),
@@ -74,7 +71,7 @@ export class ConnectionChanges {
 
   /** A call whose answer has begun, and whose rest cannot come. Long polls and watches send their headers at once. */
   findUnfinished(): Change | undefined {
-    const { work: all, nodes, until, activity } = this.#stall;
+    const { work: all, nodes, until } = this.#stall;
     for (const work of all)
       for (const attempt of work.attempts) {
         const { step, node, time } = attempt;
@@ -88,7 +85,6 @@ export class ConnectionChanges {
           text: `${node} sends ${work.label} to ${to}${formatPlace(step)}, and still waits for the rest of the answer ${formatLength(until - time)} later, on a connection that ${to} lost at ${formatSeconds(loss.time)}.`,
           label: `${work.label}, no end`,
           obstacle: "endless-wait",
-          effects: [loss.id, ...listCausingFaults([loss], activity.trace)],
         };
       }
     return undefined;
@@ -129,7 +125,6 @@ export class ConnectionChanges {
           text,
           label: "listens on a dead connection",
           obstacle: "endless-wait",
-          effects: [loss.id, ...listCausingFaults([loss], activity.trace)],
         };
       }
       if (closed === undefined || request === undefined) continue;
@@ -146,7 +141,6 @@ export class ConnectionChanges {
         text,
         label: "does not subscribe again",
         obstacle: "lost-subscription",
-        effects: [closed.id],
       };
     }
     return undefined;
@@ -177,16 +171,6 @@ export class ConnectionChanges {
     const again = later?.find(({ opened }) => opened.id > after)?.opened;
     if (closed === undefined || closed.time < this.#stall.since || step?.call.decoder.isForServices === true) return "";
     return again === undefined ? "" : ` It does connect to ${to} again, at ${formatSeconds(again.time)}.`;
-  }
-
-  /** The faults that broke a call's connection before its answer came. */
-  listBreakingFaults({ call, record }: CallStep): RecordId[] {
-    if (call.returned !== undefined) return [];
-    const { closed, dropped } = this.#find(call, record) ?? {};
-    return listCausingFaults(
-      [closed, dropped].filter((end) => end !== undefined),
-      this.#stall.activity.trace,
-    );
   }
 
   #on(record: SentRecord | DeliveredRecord): void {

@@ -1,6 +1,6 @@
 // What the parts of a stall's explanation share.
 import type { SourceLine } from "../../trace/origins.ts";
-import type { Micros, RecordId } from "../../trace/record.ts";
+import type { Micros } from "../../trace/record.ts";
 import type { Obstacle, ViolationStep } from "../../results/verdict.ts";
 import { formatLine } from "../code-locations.ts";
 import type { RequestStep } from "../request-log.ts";
@@ -28,8 +28,6 @@ export interface Stall {
 export interface Change extends ViolationStep {
   /** Set if it shows what blocks the work, which decides whether a remedy fits. */
   readonly obstacle?: Obstacle;
-  /** Records that a fault has caused, and that led to it. */
-  readonly effects?: readonly RecordId[];
   /** True if the label of a call says what the node does, and is not the name of the call. */
   readonly isAction?: boolean;
   /** The same event on other replicas. */

@@ -30,6 +30,12 @@ export class PrivateValues {
     return this.#nodes.has(ADDRESS.exec(text)?.[1] ?? "");
   }
 
+  /** The node whose name begins a text that is no private value, as in `n3-1a2b3c4d`. */
+  findLeadingNode(text: string): string | undefined {
+    const isLeading = (node: string): boolean => text.startsWith(node) && /^[-_:@#/]/.test(text.slice(node.length));
+    return this.#values.has(text) ? undefined : this.#nodes.values().find(isLeading);
+  }
+
   /** @param before  Earlier values of the variable. A counter may pass through any number. */
   has(value: string | number, before: readonly unknown[] = []): boolean {
     if (!this.#values.has(value)) return false;

@@ -7,7 +7,7 @@ import { pc } from "./output.ts";
 
 export function listBeliefs({ beliefs }: Pick<RunAccount, "beliefs">): Part {
   if (beliefs === undefined) return { paragraph: "beliefs", lines: [] };
-  const { time, nodes, rows, changes } = beliefs;
+  const { time, nodes, rows, changes = [] } = beliefs;
   const cells = [
     [`variables at ${formatSeconds(time)}`, ...nodes],
     ...rows.map(({ name, values, odd }) => [

@@ -152,7 +152,12 @@ function findingsOf(result: RunResult, names: readonly string[], trace: Trace): 
 /** Why, where the record is one of this trace: a deadline may have none. */
 function whyOf(trace: Trace, violation: Violation, result: RunResult): Pick<Finding, "why"> {
   if (violation.record >= trace.count || trace.count === 0) return {};
-  const why = foldWhy(trace, violation, findRunCatalog(result).decoders);
+  const account = readAccount(result);
+  const isMain = account?.main.violation === violation;
+  const why = foldWhy(trace, violation, {
+    decoders: findRunCatalog(result).decoders,
+    needed: isMain ? account.neededFaults : [],
+  });
   if (why.steps.length === 0) return {};
   if (result.live === undefined) return { why };
   return { why: { ...why, steps: why.steps.map((step) => ({ ...step, node: step.node || THE_LIVE_WORLD })) } };

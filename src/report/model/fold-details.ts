@@ -1,5 +1,6 @@
 import { findMainLine } from "../../explain/code-locations.ts";
 import type { RequestLog } from "../../explain/request-log.ts";
+import type { AccountStep } from "../../results/cluster-explanation.ts";
 import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
 import type { Origins, SourceLine } from "../../trace/origins.ts";
 import type { RecordId } from "../../trace/record.ts";
@@ -20,6 +21,8 @@ export interface DetailOptions extends BodyOptions {
   /** With masked sources. */
   readonly origins?: Origins | undefined;
   readonly log?: RequestLog | undefined;
+  /** The line of a step counts for its record. */
+  readonly steps?: readonly AccountStep[] | undefined;
 }
 
 /** @param trace  With its secrets masked. */
@@ -55,7 +58,7 @@ function findTimer(trace: Trace, id: RecordId): RecordId {
   return -1;
 }
 
-function foldSources({ sentences = [] }: ReportModel, { origins, log }: DetailOptions): Sources {
+function foldSources({ sentences = [] }: ReportModel, { origins, log, steps = [] }: DetailOptions): Sources {
   if (origins === undefined) return { record: [], excerpt: [], excerpts: [] };
   const lines = new Map<RecordId, SourceLine | undefined>();
   for (const { records, stack } of origins.messages ?? []) for (const id of records) lines.set(id, stack[0]);
@@ -63,6 +66,8 @@ function foldSources({ sentences = [] }: ReportModel, { origins, log }: DetailOp
   // The request log also looks past helpers that every call goes through.
   for (const step of [...(log?.calls ?? []), ...(log?.points ?? [])])
     lines.set(step.record, findMainLine(step) ?? lines.get(step.record));
+  for (const { record, place, isInCode } of steps)
+    if (place !== undefined && isInCode !== true) lines.set(record, place);
 
   const places = new TextList();
   const excerpts: SourceExcerpt[] = [];

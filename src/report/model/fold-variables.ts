@@ -1,7 +1,6 @@
 // The variables of a run, and the sentences of its account about its code, as the timeline shows them.
 import type { RunResult } from "../../results/result.ts";
 import type { RunAccount } from "../../results/run-account.ts";
-import type { Origins } from "../../trace/origins.ts";
 import { UNKNOWN_TEXT, type VariableLog } from "../../trace/variables.ts";
 import type { Variables } from "./model.ts";
 import type { CodeSentence } from "./told-model.ts";
@@ -36,20 +35,13 @@ function withoutFieldCounts(log: VariableLog): VariableLog {
   return { ...log, paths: Object.fromEntries(entries.filter(([path]) => !isCount(path))) };
 }
 
-/** The sentences of an account that are no record: its facts about the code, and the messages that never left. */
-export function listCodeSentences(
-  { steps, beliefs }: RunAccount,
-  { facts = [] }: Partial<Origins> = {},
-): CodeSentence[] {
-  const findFact = ({ record, text }: Pick<CodeSentence, "record" | "text">): (typeof facts)[number] | undefined =>
-    facts.find((fact) => fact.record === record && text.startsWith(`${fact.node} ${fact.place?.role ?? ""}`));
-  const unsent = steps.flatMap(({ time, record, text, marks }) => {
-    const mark = marks.find((one) => one.type === "message" && one.fate === "unsent");
-    if (mark?.type !== "message") return [];
-    const place = findFact({ record, text })?.place;
-    return { time, record, text, node: mark.sender, ...(place && { place: { file: place.file, line: place.line } }) };
+/** The sentences of an account that are no record. */
+export function listCodeSentences({ steps, beliefs }: RunAccount): CodeSentence[] {
+  const ofSteps = steps.flatMap(({ time, record, text, place, isInCode, marks: [mark] }) => {
+    // The accounts of 0.13 and 0.14 have a step for a message that never left.
+    const isUnsent = mark?.type === "message" && mark.fate === "unsent";
+    return isInCode === true || isUnsent ? { time, record, text, ...(place && { place }) } : [];
   });
-  // Each fact begins with the name of its node.
-  const ofCode = (beliefs?.changes ?? []).map((fact) => ({ ...fact, node: fact.text.split(" ", 1).join("") }));
-  return [...unsent, ...ofCode];
+  // Each begins with the name of its node.
+  return [...ofSteps, ...(beliefs?.changes ?? [])].map((one) => ({ ...one, node: one.text.split(" ", 1).join("") }));
 }

@@ -16,8 +16,12 @@ const TEXT_MAX = 160;
 const ROLE_ORDER: Readonly<Record<WhyRole, number>> = { decisive: 0, missing: 1, fault: 2, cause: 3 };
 
 /** Why a rule was broken, as steps in the order of the run. */
-export function foldWhy(trace: Trace, violation: Violation, decoders: readonly Decoder[]): Why {
-  const slice = whySlice(trace, violation);
+export function foldWhy(
+  trace: Trace,
+  violation: Violation,
+  { decoders, needed = [] }: { readonly decoders: readonly Decoder[]; readonly needed?: readonly string[] },
+): Why {
+  const slice = whySlice(trace, violation, needed);
   const shown = new Set(weightiest(slice.records, violation.record).map(({ index }) => index));
   const places = new Map(slice.records.map(({ index }, place) => [index, place]));
   const steps = slice.records.map(({ index, because, explains }): WhyStep => {

@@ -301,6 +301,8 @@ export interface ReportModel {
   /** Set for a run on real processes, which {@link replay} cannot repeat. */
   readonly isLive?: true;
   readonly story: readonly StoryItem[];
+  /** Set if `story` has the numbered steps that led to the main failure, in place of those of the whole run. */
+  readonly hasAccountSteps?: boolean;
   /** Of a run under a test's script; a bare page has none. */
   readonly test?: TestScript | undefined;
   readonly reactions: readonly Reaction[];

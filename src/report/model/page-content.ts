@@ -8,8 +8,9 @@ import type { Anomaly } from "../../history/anomaly.ts";
 import { Topology } from "../../topology/topology.ts";
 import type { Explanation } from "../../results/explanation.ts";
 import type { GroupStatus } from "../../results/node-status.ts";
+import { describeShrinking } from "../../results/shrinking.ts";
 import type { RunResult } from "../../results/result.ts";
-import type { Origins } from "../../trace/origins.ts";
+import type { Origins, SourceLine } from "../../trace/origins.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { explainViolation } from "../../explain/explain.ts";
 import { foldRequests, type FoldedRequests } from "../requests/fold-requests.ts";
@@ -27,7 +28,7 @@ import type { EventDetails } from "./event-details.ts";
 import { foldDetails } from "./fold-details.ts";
 import { findLull, foldLatency, type Latency } from "./fold-latency.ts";
 import type { ReportModel } from "./model.ts";
-import type { WhyStep } from "./told-model.ts";
+import type { CitedRecord } from "./told-model.ts";
 import { foldVariables, listCodeSentences } from "./fold-variables.ts";
 import { addServiceLanes } from "./service-lanes.ts";
 import type { OutcomeComparison } from "../../results/comparison.ts";
@@ -45,6 +46,8 @@ export interface PageContent {
   readonly account?: RunAccount | undefined;
   /** Name of the rule of the main failure. */
   readonly failedRule?: string | undefined;
+  /** A sentence, if this is the shrunk form of a run. */
+  readonly shrinking?: string | undefined;
   readonly regression?: ShownRegression | undefined;
   /** The summary chart; absent without a fault. */
   readonly glance?: Glance | undefined;
@@ -99,11 +102,7 @@ export function buildPageContent(given: RunResult, trace: Trace, disclosure: Dis
   const origins = trace.origins && maskOrigins(trace.origins, secrets);
   const model = disclosure.isBare
     ? focused
-    : addAccount(
-        { ...focused, cited: describeCited(masked, linked, findRunCatalog(result).decoders) },
-        account,
-        origins,
-      );
+    : addAccount({ ...focused, cited: describeCited(masked, linked, findRunCatalog(result).decoders) }, account);
   const recordedVariables = disclosure.isBare ? undefined : origins?.variables;
   const variables = recordedVariables && foldVariables(recordedVariables, result);
   const { outage } = trace.annotations;
@@ -114,12 +113,17 @@ export function buildPageContent(given: RunResult, trace: Trace, disclosure: Dis
     regression &&
     ({ status: "failed", ...(model.status !== "failed" && { headline: regression.headline, lede: "" }) } as const);
   return {
-    account: disclosure.isBare ? undefined : maskTexts(account && linkDeadline(account, trace), secrets.mask),
+    account: disclosure.isBare
+      ? undefined
+      : maskTexts(account && addSourceText(linkDeadline(account, trace), origins), secrets.mask),
     failedRule: account?.checker,
+    shrinking: account?.shrinking && describeShrinking(account.shrinking),
     regression: regression && maskTexts(regression, secrets.maskValues),
     glance: glance && maskTexts(glance, secrets.mask),
     model: { ...maskTexts({ ...model, ...verdict }, secrets.mask), ...(variables && { variables }) },
-    details: disclosure.isBare ? undefined : foldDetails(masked, model, { mask: secrets.mask, origins, log }),
+    details: disclosure.isBare
+      ? undefined
+      : foldDetails(masked, model, { mask: secrets.mask, origins, log, steps: account?.steps }),
     cluster: ofCluster && maskTexts({ lanes: ofCluster, stack, printed, anomaly }, secrets.mask),
     status: disclosure.isBare ? undefined : maskTexts(result.status, secrets.mask),
     stack: disclosure.isBare || ofCluster ? undefined : maskTexts(crash?.stack, secrets.mask),
@@ -131,25 +135,26 @@ export function buildPageContent(given: RunResult, trace: Trace, disclosure: Dis
   };
 }
 
-/** What the account knows better than the records: the steps of the code, what a client's notes mean, and which faults are needed. */
-function addAccount(model: ReportModel, account: RunAccount | undefined, origins: Origins | undefined): ReportModel {
+/** What the account knows better than the records: the steps of the code, what a client's notes mean, and what led to the main failure. */
+function addAccount(model: ReportModel, account: RunAccount | undefined): ReportModel {
   if (account === undefined) return model;
   const clients = new Set(model.clients.map(({ id }) => id));
-  const retell = <Told extends Pick<WhyStep, "record" | "node" | "text">>(told: Told): Told => {
+  const retell = (told: CitedRecord): CitedRecord => {
     const step = clients.has(told.node) ? account.steps.find(({ record }) => record === told.record) : undefined;
     return step === undefined ? told : { ...told, text: step.text };
   };
-  const needed = model.faults.filter(({ id }) => account.neededFaults.includes(id));
-  const explain = (step: WhyStep): WhyStep =>
-    needed.some(({ record }) => record === step.record)
-      ? { ...step, because: "the failure vanished in a run without this fault" }
-      : step;
-  const findings = model.findings.map((finding, i) => {
-    if (finding.why === undefined || i !== model.failure?.finding) return finding;
-    const steps = finding.why.steps.map((step) => (step.kind === "point" ? retell(step) : explain(step)));
-    return { ...finding, why: { ...finding.why, steps } };
-  });
-  return { ...model, findings, cited: model.cited.map(retell), sentences: listCodeSentences(account, origins) };
+  // The steps of the summary are its only chain of causes.
+  const findings = model.findings.map(({ why, ...finding }, i) =>
+    why === undefined || (i === model.failure?.finding && account.figure !== "none") ? finding : { ...finding, why },
+  );
+  return { ...model, findings, cited: model.cited.map(retell), sentences: listCodeSentences(account) };
+}
+
+/** The source of a program on ports is read after its account was written. */
+function addSourceText(account: RunAccount, { sources = {} }: Partial<Origins> = {}): RunAccount {
+  const read = ({ file, line }: SourceLine): string =>
+    Object.hasOwn(sources, file) ? (sources[file]?.split("\n")[line - 1]?.trim() ?? "") : "";
+  return { ...account, code: account.code.map((line) => ({ ...line, code: line.code || read(line) })) };
 }
 
 /** A rule that fails at a deadline has no record of that moment, and its step has only the last one before it. The step gets the rule's record, if there is one. */

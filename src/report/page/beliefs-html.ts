@@ -13,7 +13,7 @@ export const BELIEFS_STYLE = `
 
 export function beliefsHtml(beliefs: Beliefs | undefined, model: ReportModel): string {
   if (beliefs === undefined) return "";
-  const { time, nodes, rows, changes } = beliefs;
+  const { time, nodes, rows, changes = [] } = beliefs;
   const head = nodes.map((node) => `<th>${escapeHtml(node)}</th>`).join("");
   const body = rows.map(({ name, values, odd }) => {
     const cells = values.map((value, i) => {

@@ -133,9 +133,8 @@ export function restHtml(model: ReportModel, { rule }: Explanation, whole: strin
   const explained = model.findings.find(({ checker, time }) => checker === rule.name && time === rule.time);
   const story = model.story.filter(({ text }) => !model.findings.some(({ message }) => message === text));
   const stack = explained?.stack === undefined ? "" : `<article class="card"><dl>${stackRow(explained)}</dl></article>`;
-  const causes = explained?.why === undefined ? "" : whyListHtml(explained.why, true);
   return `${whole}${findingsHtml({ ...model, findings: model.findings.filter((one) => one !== explained) }, stack)}
-<div class="folds">${fold("All steps of the run", storyHtml({ ...model, story }) + figuresHtml(model))}${fold("The events that led to the failure", causes)}${fold("About this run", factsHtml(model))}</div>`;
+<div class="folds">${fold("All steps of the run", storyHtml({ ...model, story }) + figuresHtml(model))}${fold("About this run", factsHtml(model))}</div>`;
 }
 
 /** The rest of a page that begins with the failure of a cluster: every failure in full, the rules, and the folded story. */

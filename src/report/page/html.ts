@@ -1,7 +1,7 @@
 import type { RunAccount } from "../../results/run-account.ts";
 import type { Explanation } from "../../results/explanation.ts";
 import { formatSeconds } from "../../text/units.ts";
-import { plural } from "../../text/words.ts";
+import { CONTEXT_HEADING, plural } from "../../text/words.ts";
 import { BODIES_BYTES_MAX } from "../model/event-details.ts";
 import type { ReportModel } from "../model/model.ts";
 import type { PageContent } from "../model/page-content.ts";
@@ -42,7 +42,7 @@ export function renderHtml(content: PageContent, overview: Overviews | undefined
   };
   return pageHtml({
     title: `${regression?.headline ?? explanation?.title ?? model.headline} · ${model.scenario} · ${model.isLive ? "live run" : `seed ${model.seed}`}`,
-    body: viewsHtml(header, summaryHtml(content, picture) + omittedHtml(content)),
+    body: viewsHtml(header, addRemarks(summaryHtml(content, picture), content) + omittedHtml(content)),
     style:
       (content.glance ? GLANCE_STYLE : "") +
       (model.test ? TEST_STYLE : "") +
@@ -52,9 +52,22 @@ export function renderHtml(content: PageContent, overview: Overviews | undefined
       ((content.status ?? content.stack) ? STATUS_STYLE : "") +
       (explanation ? RACE_STYLE : "") +
       (comparison ? COMPARISON_STYLE : ""),
-    model: { ...model, story: steps ?? model.story, ...(overview && { overview: overview.wide }) },
+    model: {
+      ...model,
+      ...(steps && { story: steps, hasAccountSteps: true }),
+      ...(overview && { overview: overview.wide }),
+    },
     blocks: { "request-data": requests?.table, "request-details": requests?.details, bodies: details },
   });
+}
+
+/** Under the headline: that the run was shrunk, and the context that no picture of a cluster has, such as an ignored flush. */
+function addRemarks(summary: string, { shrinking, account, cluster }: PageContent): string {
+  const context = cluster === undefined && account?.figure !== "lanes" ? (account?.context ?? []) : [];
+  const lines = context.map(({ time, text }) => `${formatSeconds(time)}: ${text}`);
+  const remarks = [shrinking ?? "", lines.length === 0 ? "" : `${CONTEXT_HEADING}: ${lines.join(" ")}`];
+  const html = remarks.map((text) => (text === "" ? "" : `<p class="note remark">${escapeHtml(text)}</p>`)).join("");
+  return summary.replace("</h1>", (end) => end + html);
 }
 
 function overviewHtml({ wide, narrow }: Overviews): string {

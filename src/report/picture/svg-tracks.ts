@@ -1,5 +1,6 @@
 // The tracks below the nodes in the picture of the whole run. They come from the same list as those of the timeline.
 import { shorten } from "../../text/words.ts";
+import { shortenPath } from "../../trace/variables.ts";
 import { listLaneTracks } from "../model/lane-bands.ts";
 import type { Band, NodeLane, ReportModel, Track } from "../model/model.ts";
 import { listVariableTracks } from "../model/variable-tracks.ts";
@@ -56,9 +57,15 @@ export function drawTrack(
   { name, bands, isVariable }: Track,
   { top, x }: { readonly top: number; readonly x: (time: number) => number },
 ): void {
-  pen.text(x(0) - 14, top + 11.5, shorten(isVariable === true ? name : name.toLowerCase(), NAME_LETTERS_MAX), "ink3", {
-    anchor: "end",
-  });
+  pen.text(
+    x(0) - 14,
+    top + 11.5,
+    shorten(isVariable === true ? nameVariable(name) : name.toLowerCase(), NAME_LETTERS_MAX),
+    "ink3",
+    {
+      anchor: "end",
+    },
+  );
   const boxes = thinOut(bands, x).map((band) => {
     const left = x(band.from);
     const width = Math.max(BAND_WIDTH_MIN, x(band.to) - left);
@@ -81,4 +88,8 @@ export function drawTrack(
     pen.text(left + 6, top + 11.3, label, isShown ? text : "ink2", { size: 10.5 });
     previous = label;
   }
+}
+
+function nameVariable(path: string): string {
+  return path.length > NAME_LETTERS_MAX ? shortenPath(path) : path;
 }

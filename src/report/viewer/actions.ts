@@ -153,9 +153,28 @@ function stepCause(store: Store): void {
   const selected = event?.record ?? -1;
   const earlier = reaction?.steps.findLast(({ record }) => record < selected);
   if (earlier !== undefined) return store.openRecord(earlier.record, earlier.time);
+  const place = findStep(store);
+  if (place >= 0) {
+    const step = model.story[place - 1];
+    if (step !== undefined) store.openStep(step);
+    return store.notify(step === undefined ? "This is the first step." : `${step.number}  ${step.text}`);
+  }
   const stop = stepToCause(model, selected === lastCause.opens ? lastCause.record : selected, cone);
-  if (stop === undefined) return;
+  if (stop === undefined) return store.notify(event === undefined ? "Select an event first." : "No cause is recorded.");
   lastCause = { record: stop.record, opens: events.resolve(stop.record) };
   store.openRecord(stop.record, stop.time);
   if (stop.says !== "") store.notify(stop.says);
+}
+
+/** The place of the selected event among the numbered steps of the main failure; −1 if it is none of them. */
+function findStep({ run: { model, event, events }, cursor }: Store): number {
+  if (event === undefined || model.hasAccountSteps !== true) return -1;
+  if (event.kind === "violation")
+    return event.place === model.failure?.finding ? model.story.findLastIndex(({ isBad }) => isBad) : -1;
+  const places = [...model.story.entries()].filter(([, step]) => {
+    const own = events.ofStep(step);
+    return own !== undefined && own.key === event.key && own.record === event.record;
+  });
+  // Two steps may open the two ends of one message.
+  return (places.find(([, { time }]) => time === cursor) ?? places[0])?.[0] ?? -1;
 }

@@ -1,6 +1,7 @@
 // The lanes of the nodes: their names, their main states, and their tracks.
+import { shortenPath } from "../../trace/variables.ts";
 import { plural } from "../../text/words.ts";
-import type { ProcessSpan } from "../model/model.ts";
+import type { ProcessSpan, Track } from "../model/model.ts";
 import { drawBandLabel, drawBandRow, eachBand } from "./draw-bands.ts";
 import { CLIENT_HEIGHT, HEAD_HEIGHT, STRIP_HEIGHT, TRACK_HEIGHT, trackTop, type LaneBox } from "./layout.ts";
 import type { Scene } from "./scene.ts";
@@ -79,8 +80,13 @@ function drawNames(surface: Surface, { view, width }: Scene, box: LaneBox): void
   if (!isOpen) return;
   const small = { size: narrow ? 11 : 12 };
   const start = narrow ? 10 : left;
+  // The key of an entry says more than the name of its collection.
+  const nameTrack = (track: Track): string =>
+    track.isVariable === true && surface.width(track.name, small) > right - start
+      ? shortenPath(track.name)
+      : track.name;
   tracks.forEach((track, place) =>
-    write(trackTop(box, place) + TRACK_HEIGHT / 2, [track.name, track.instance], small, start),
+    write(trackTop(box, place) + TRACK_HEIGHT / 2, [nameTrack(track), track.instance], small, start),
   );
   write(box.messageY, ["Messages", ""], small, start);
 }

@@ -35,6 +35,8 @@ export interface QueryProblem {
 export function parseQuery(query: string): readonly QueryPart[] | QueryProblem {
   const words = query
     .toLowerCase()
+    // The list shows a link as `n1 → n2`.
+    .replace(/\s*(?:→|->)\s*/g, "->")
     .split(/\s+/)
     .filter(Boolean)
     .map((text, index) => ({ text, place: index + 1 }));

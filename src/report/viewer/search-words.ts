@@ -136,8 +136,15 @@ function wordTerm({ model, bodies }: SearchedRun, word: string): Term {
   // It takes long to find out which messages were overtaken.
   const mayBeOddity = Object.values(ODDITIES).some(hasWord);
   const inBodies = bodies?.withWord(word);
+  // A step may know what a message was to carry, as for an attempt to connect that was dropped.
+  const told = new Set(
+    model.story.flatMap((step) =>
+      model.hasAccountSteps && step.text.split(" ").includes(word) && /^\d+$/.test(word) ? step.record : [],
+    ),
+  );
   return {
     message: (row) =>
+      told.has(record[row] as number) ||
       isType[type[row] as number] === true ||
       isName[from[row] as number] === true ||
       isName[to[row] as number] === true ||
@@ -186,8 +193,15 @@ function fieldTerm(run: SearchedRun, word: QueryWord, field: string, value: stri
       };
     case "cause": {
       if (value === "") return wrong(word, "expected the fault that dropped a message, as in cause:cut");
+      // The id of a fault may also be the word for a kind of drop, as `partition` is.
+      const isId = model.faults.some(({ id }) => id.toLowerCase() === value);
       const isCause = model.dropCauses.map(({ words, reason, fault }) =>
-        `${words} ${reason} ${fault}`.toLowerCase().includes(value),
+        isId
+          ? fault.toLowerCase() === value
+          : `${words} ${reason}`
+              .toLowerCase()
+              .split(/[\s(),]+/)
+              .includes(value),
       );
       return {
         message: (row) => isCause[fate[row] as number] === true,

@@ -3,9 +3,7 @@ import { byMoment, isInference, type AccountStep } from "../cluster-explanation.
 import { formatSeconds } from "../../text/units.ts";
 import { sentence } from "../../text/words.ts";
 
-const STEPS_MAX = 6;
-/** A joined step has the time of its first part. A part that is at least this much later names its own, µs. */
-const SAME_MOMENT = 1_000_000;
+const STEPS_MAX = 8;
 
 /** Sorts the steps, and joins neighbours until they fit, the shortest first. A fault is joined with another fault if it can. */
 export function orderSteps(given: readonly AccountStep[]): AccountStep[] {
@@ -28,7 +26,7 @@ export function orderSteps(given: readonly AccountStep[]): AccountStep[] {
     const [a, b] = steps.slice(at, at + 2) as [AccountStep, AccountStep];
     steps.splice(at, 2, {
       ...a,
-      text: `${sentence(a.text)} ${b.time - a.time < SAME_MOMENT ? "" : `At ${formatSeconds(b.time)}: `}${b.text}`,
+      text: `${sentence(a.text)} ${formatSeconds(b.time) === formatSeconds(a.time) ? "" : `At ${formatSeconds(b.time)}: `}${b.text}`,
       marks: [...a.marks, ...b.marks],
       evidence: {
         kind: a.evidence?.kind ?? "fact",

@@ -59,9 +59,10 @@ const SIDE_EVENTS_MAX = 4;
  * the violation.
  *
  * @param trace All records of the run, at least up to the violation.
+ * @param needed The faults without which the violation vanished. Only these are called its causes.
  */
-export function whySlice(trace: Trace, violation: Violation): WhySlice {
-  return new Slicer(trace, violation).slice();
+export function whySlice(trace: Trace, violation: Violation, needed: readonly string[] = []): WhySlice {
+  return new Slicer(trace, violation).slice(needed);
 }
 
 class Slicer {
@@ -85,7 +86,7 @@ class Slicer {
     this.#effects = new FaultEffects(trace, this.#log);
   }
 
-  slice(): WhySlice {
+  slice(needed: readonly string[]): WhySlice {
     const { record, time, related = [] } = this.#violation;
     const named = [record, ...related].filter((id) => id >= 0 && id < this.#trace.count);
     for (const id of named) this.#root(id, id === record ? this.#verdictText() : "the failed rule cites it");
@@ -95,7 +96,7 @@ class Slicer {
       this.#moments.push({ node, explains: record, at: this.#end, since: -1, family });
     for (const burst of this.#selectBursts()) this.#missing(burst);
     this.#addEvents();
-    const faults = this.#addFaults();
+    const faults = this.#addFaults(needed);
     const { records, left } = this.#found.chosen();
     return { violation: record, time, records, faults, left };
   }
@@ -278,17 +279,17 @@ class Slicer {
   }
 
   /** Adds the start of each fault on a causal chain, and of each effective fault on the slice's nodes. */
-  #addFaults(): WhyFault[] {
+  #addFaults(needed: readonly string[]): WhyFault[] {
     const nodes = this.#nodes();
     const included: WhyFault[] = [];
     for (const interval of this.#log.faults.values()) {
-      const isOnTheWay = this.#behind.has(interval.id);
+      const isNeeded = needed.includes(interval.id);
+      const isOnTheWay = isNeeded || this.#behind.has(interval.id);
       if (!isOnTheWay && this.#isPastLateStart(interval.id)) continue;
       if (!isOnTheWay && !(interval.touch >= 0 && reaches(interval, nodes))) continue;
-      const isPast = interval.stop >= 0 && this.#violation.record >= 0 && interval.stop < this.#violation.record;
-      included.push({ id: interval.id, kind: interval.kind, isOnTheWay, isPast });
-      const because = faultText(this.#trace, interval, isOnTheWay);
-      const rank = RANK.fault + (isOnTheWay ? 0 : 0.5);
+      included.push({ id: interval.id, kind: interval.kind, isOnTheWay });
+      const because = faultText(this.#trace, interval, isNeeded);
+      const rank = isNeeded ? RANK.decisive : RANK.fault + (isOnTheWay ? 0 : 0.5);
       this.#found.add(interval.start, { role: "fault", because, explains: this.#effectOf(interval), rank });
     }
     return included;

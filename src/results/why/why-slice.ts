@@ -22,8 +22,6 @@ export interface WhyFault {
   readonly kind: string;
   /** True if it is on the violation's causal chain; otherwise it was only active at that time. */
   readonly isOnTheWay: boolean;
-  /** True if it ended before the violating record was written. */
-  readonly isPast: boolean;
 }
 
 /** Why a rule was broken: at most {@link WHY_RECORDS_MAX} records, from the violation back to the faults. Plain data. */

@@ -66,8 +66,8 @@ export function eventText(trace: Trace, id: RecordId, fault: string): string {
 }
 
 /** Describes the relation between a fault and the failure. */
-export function faultText(trace: Trace, interval: FaultInterval, isOnTheWay: boolean): string {
-  const what = isOnTheWay ? "this fault leads to the violation" : "no record links this fault to the violation";
+export function faultText(trace: Trace, interval: FaultInterval, isNeeded: boolean): string {
+  const what = isNeeded ? "the failure needs this fault" : "it is not shown to be a cause";
   return interval.stop < 0
     ? `${what}, and it was still active`
     : `${what}, and it ended at ${formatSeconds(trace.time(interval.stop))}`;

@@ -175,7 +175,7 @@ class OriginLog implements CodeObserver {
     return type === "write" ? sockets.sender : this.watcher.noteFileCall();
   }
 
-  finish({ digest, faults, errors = [] }: RunResult, listsMessages: boolean): Origins {
+  finish({ digest, faults, errors = [], verdicts }: RunResult, listsMessages: boolean): Origins {
     const started = new Set(faults.filter(({ startedAt }) => startedAt >= 0).map(({ id }) => id));
     const startedFaults = this.#faults.filter(([, { fault }]) => started.has(fault));
     const waits = this.watcher.tasks.waits.listWaits();
@@ -208,6 +208,10 @@ class OriginLog implements CodeObserver {
     const messages = listsMessages ? this.watcher.messages.list() : [];
     const clockReads = listsMessages ? this.#clockReads.list() : [];
     for (const { file } of [...thrown, ...messages, ...clockReads].flatMap(({ stack }) => stack)) files.add(file);
+    const assertions = verdicts.flatMap(
+      ({ violation }) => /^(.*):\d+$/.exec(String(violation?.facts?.["place"]))?.[1] ?? [],
+    );
+    for (const file of assertions) if (this.watcher.code.addSource(file)) files.add(file);
     return {
       schema: ORIGINS_VERSION,
       digest,

@@ -78,7 +78,7 @@ describe("a failure of a program that prints", () => {
     const run = await runScenario(ticks(), { seed: "1", keepTrace: true });
     const text = stripVTControlCharacters(consoleReport(run));
     expect(text).not.toContain("fault late");
-    expect(text).not.toContain("leads to the violation");
+    expect(text).not.toContain("needs this fault");
   });
 
   it("keeps the start order and the cause when it is shrunk", async () => {

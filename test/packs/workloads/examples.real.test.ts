@@ -1,9 +1,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { explainCluster } from "../../../src/explain/cluster/explain-cluster.ts";
 import { buildPageContent } from "../../../src/report/model/page-content.ts";
 import { renderHtml } from "../../../src/report/page/html.ts";
-import { expectFirstScreen, listMarks } from "../../explain/first-screen.ts";
+import { expectFirstScreen, explainWithTrials, listMarks } from "../../explain/first-screen.ts";
 import { runFile, type Ran } from "../http/stack.ts";
 import { HAS_ETCD, hasServer } from "../../hosts/threaded/installed.ts";
 import { findAnomaly, findVerdict } from "./run.ts";
@@ -31,7 +30,7 @@ it.each(readdirSync(FOLDER).filter((name) => name.endsWith(".js")))("the client 
 describe("PostgreSQL", () => {
   it("shows G2-item at REPEATABLE READ", async () => {
     const ran = await expectAnomaly("postgres-repeatable-read", "isolation", "G2-item");
-    expectFirstScreen(ran, { faults: [], operations: ["db T# ✓", "db T#"], says: ["closes a cycle"] });
+    await expectFirstScreen(ran, { faults: [], operations: ["db T# ✓", "db T#"], says: ["closes a cycle"] });
     const page = renderHtml(buildPageContent(ran.result, ran.trace, { isBare: false }), undefined);
     expect(page).toMatch(/<div class="cycle".*missed T2.*missed T1/);
   });
@@ -45,14 +44,14 @@ describe("PostgreSQL", () => {
 describe.runIf(hasServer("mariadb"))("MariaDB", () => {
   it("shows G-single at REPEATABLE READ", async () => {
     const ran = await expectAnomaly("mariadb-repeatable-read", "isolation", "G-single");
-    expectFirstScreen(ran, { faults: [], operations: ["db T# ✓", "db T#"], says: ["closes a cycle"] });
+    await expectFirstScreen(ran, { faults: [], operations: ["db T# ✓", "db T#"], says: ["closes a cycle"] });
   });
   it("holds at SERIALIZABLE", () => expectToHold("mariadb-serializable"));
 });
 
 describe.runIf(hasServer("mongodb"))("a replica set of MongoDB in a partition", () => {
   it("loses elements with w=1", async () => {
-    const explanation = expectFirstScreen(await expectAnomaly("mongodb-w1", "set-complete", "lost-write"), {
+    const explanation = await expectFirstScreen(await expectAnomaly("mongodb-w1", "set-complete", "lost-write"), {
       faults: ["partition"],
       operations: ["db1 add # ✓", "db1 read: has #", "db1 read: lacks #", "db2 read: lacks #", "db3 read: lacks #"],
       messages: ["db2 dropped", "db3 dropped"],
@@ -65,7 +64,7 @@ describe.runIf(hasServer("mongodb"))("a replica set of MongoDB in a partition", 
 
 describe.runIf(hasServer("redis-server"))("Redis with Sentinel in a partition", () => {
   it("loses elements while it has two primaries", async () => {
-    const explanation = expectFirstScreen(await expectAnomaly("sentinel-async", "set-complete", "lost-write"), {
+    const explanation = await expectFirstScreen(await expectAnomaly("sentinel-async", "set-complete", "lost-write"), {
       faults: ["partition"],
       operations: ["redis1 add # ✓", "redis1 read: has #", "redis1 read: lacks #", "redis2 read: lacks #"],
       messages: ["redis2 dropped"],
@@ -82,7 +81,7 @@ describe.runIf(HAS_ETCD)("etcd in a partition", () => {
     const ran = await runFile(`${FOLDER}/etcd-serializable.yaml`);
     expect(findVerdict(ran, "linearizable")).toBe("violated");
     // The seed and the version of etcd decide which member leads, and which operations meet.
-    const explanation = explainCluster(ran)!;
+    const explanation = await explainWithTrials(ran);
     const [cutOff] = ran.result.faults[0]!.groups[0]!;
     expect(listMarks(explanation, "fault").map(({ text }) => text)).toEqual([`${cutOff} is cut off`]);
     expect(listMarks(explanation, "operation").at(-1)).toMatchObject({ node: cutOff, tone: "bad" });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { explainCluster } from "../../../src/explain/cluster/explain-cluster.ts";
+import { explainWithTrials } from "../../explain/first-screen.ts";
 import { CRASH, findAnomaly, findVerdict, runStore } from "./run.ts";
 
 const PARTITION = "{ kind: partition, shape: split, groups: [[db1], [db2]], at: 1500ms, for: 3s }";
@@ -109,7 +109,7 @@ it.each([
 ])("names the file that the seed chose for %s", async (fault, words) => {
   const faults = `faults: [{ kind: kill, node: db1, at: 1s, for: 200ms }, { kind: ${fault}, node: db1, at: 1100ms }]`;
   const { result, trace } = await runStore("set", { keys: "until: 1100ms, settle: 2s", rest: faults });
-  expect(JSON.stringify(explainCluster({ result, trace })?.steps)).toMatch(new RegExp(words, "i"));
+  expect(JSON.stringify((await explainWithTrials({ result, trace })).steps)).toMatch(new RegExp(words, "i"));
 });
 
 describe("the final reads", () => {

@@ -54,7 +54,7 @@ describe("whySlice", () => {
       because: 'the fault "cut" dropped it, the last of 2 lost messages in a row from n1 to n2',
     });
     expect(told(slice, ids.cut)).toMatchObject({ role: "fault", explains: ids.drop });
-    expect(slice.faults).toEqual([{ id: "cut", kind: "partition", isOnTheWay: true, isPast: false }]);
+    expect(slice.faults).toEqual([{ id: "cut", kind: "partition", isOnTheWay: true }]);
   });
 
   it("leaves out what was lost before the timer was armed, and what was lost between others", () => {
@@ -104,7 +104,7 @@ describe("whySlice", () => {
     const timer = scene.timer(60, "n1", "lease", heard);
     const slice = scene.why(scene.state(60, "n1", "lease", "expired", timer));
     expect(rolesOf(slice)).toMatchObject({ [drop]: "missing", [down]: "cause", [crash]: "fault" });
-    expect(slice.faults).toEqual([{ id: "power", kind: "crash", isOnTheWay: true, isPast: false }]);
+    expect(slice.faults).toEqual([{ id: "power", kind: "crash", isOnTheWay: true }]);
   });
 
   it("tells a beat that repeats once, where it is nearest", () => {
@@ -138,8 +138,8 @@ describe("whySlice", () => {
     scene.touch(9, "elsewhere", elsewhere);
     scene.faultStop(12, "slow", slow);
     const slice = scene.why(scene.state(20, "n1", "role", "leader", start));
-    expect(slice.faults).toEqual([{ id: "slow", kind: "delay", isOnTheWay: false, isPast: true }]);
-    expect(told(slice, slow).because).toBe("no record links this fault to the violation, and it ended at 0.012 s");
+    expect(slice.faults).toEqual([{ id: "slow", kind: "delay", isOnTheWay: false }]);
+    expect(told(slice, slow).because).toBe("it is not shown to be a cause, and it ended at 0.012 s");
     expect(rolesOf(slice)[inert]).toBeUndefined();
     expect(rolesOf(slice)[elsewhere]).toBeUndefined();
   });

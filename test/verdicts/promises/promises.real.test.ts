@@ -67,8 +67,7 @@ describe("the table of a cluster without a leader", () => {
     expect(text).toMatch(/n\d shows only other entries for GET \/notes, although/);
   });
 
-  // The explanation repeats the whole run of 120,000 records, and ends at its limit of CPU time before it has the cause and the variables.
-  it.skip("waits for explanations of the shrunk run: shows the cut as the cause, although the members talk for five minutes", async () => {
+  it("shows the cut as the cause, although the members talk for five minutes", async () => {
     const steps = NOTES.filter(({ request }) => !request.includes("{id}"));
     const text = await open().run(
       { steps, env: { BUG: "no-repair", CHAT_MS: 180 } },

@@ -82,7 +82,11 @@ export class Disclosure {
     });
   }
 
+  /** The label of an id such as `n3-1a2b3c4d` keeps the name of its node: `‹n3…6›`. */
   #label(text: string): string {
-    return this.#labels.getOrInsertComputed(text, () => `‹${this.#labels.size + 1}›`);
+    return this.#labels.getOrInsertComputed(text, () => {
+      const node = this.#private.findLeadingNode(text);
+      return `‹${node === undefined ? "" : `${node}…`}${this.#labels.size + 1}›`;
+    });
   }
 }

@@ -1,10 +1,9 @@
 // Keeps those steps of the project's code that bear on a failure. Of all others it keeps a summary: the last write of each variable,
-// the rhythm of each function, and the outcomes that each condition had before the first fault.
+// and the rhythm of each function.
 import { relative, resolve } from "node:path";
 import { isObject, readField } from "../../../data/read-safely.ts";
 import {
   ANY_KEY,
-  formatPath,
   type Access,
   type Call,
   type PathStep,
@@ -35,18 +34,8 @@ export const STEPS_MAX = 200_000;
 /** Of one event, so that a long loop leaves room for others. */
 const EVENT_STEPS_MAX = 20_000;
 const ARGUMENTS_MAX = 8;
-/** A function with more results gives no verdict, but data. */
-const OUTCOMES_MAX = 2;
 /** What a process does in this time after its start has no rhythm. */
 const START_UP: Micros = 50_000;
-
-/** What is known of one site, for all nodes. */
-interface Site {
-  readonly place: StepPlace;
-  readonly usual: Set<unknown>;
-  /** By node, since the first fault. */
-  readonly lastWrites: Map<string, Step>;
-}
 
 export class StepRecorder {
   readonly #inquiry: Inquiry;
@@ -54,11 +43,10 @@ export class StepRecorder {
   readonly #scanner: ValueScanner;
   /** The bits for which an event is kept. */
   readonly #wanted: number;
-  readonly #sites = new Map<StepSite, Site>();
-  readonly #writers = new Map<StepPlace, Site>();
+  readonly #places = new Map<StepSite, StepPlace>();
   readonly #calls = new WeakMap<Call, StepCall>();
   readonly #cells = new WeakMap<object, Map<unknown, Rhythm>>();
-  readonly #rhythms: Map<Site, Rhythm>[] = [];
+  readonly #rhythms: Map<StepPlace, Rhythm>[] = [];
   readonly #kept: Step[] = [];
   /** Inside a node, the working directory is that of the node. */
   readonly #folder = resolve(".");
@@ -75,7 +63,7 @@ export class StepRecorder {
   createListener(node: string): StepListener {
     const { kernel } = this.#cluster;
     const life: Life = { node, startedAt: kernel.now };
-    const rhythms = new Map<Site, Rhythm>();
+    const rhythms = new Map<StepPlace, Rhythm>();
     this.#rhythms.push(rhythms);
     let event: Step[] = [];
     /** The arguments of the call that is about to begin. */
@@ -95,7 +83,7 @@ export class StepRecorder {
         const step = this.#onValue(kind, { site, call, value }, life);
         if (step === undefined) return;
         if (kind === "enter") {
-          this.#beat(rhythms, this.#findSite(site), step);
+          this.#beat(rhythms, this.#findPlace(site), step);
           link(step, passed);
         }
         passed =
@@ -108,7 +96,6 @@ export class StepRecorder {
         if (!isOn()) return;
         const step = this.#create("test", { site, call, value }, life, 0);
         step.from = from;
-        step.isNew = this.#noteOutcome(site, value);
         step.call.test = step;
         add(step);
       },
@@ -137,7 +124,6 @@ export class StepRecorder {
     return {
       steps: this.#kept.sort((a, b) => a.index - b.index),
       rhythms,
-      functions: [...new Set(rhythms.map(({ last }) => last.place))],
       fullAt: this.#fullAt,
       show({ kind, value, place, path, set }) {
         if (value === undefined || kind === "catch") return value?.toString();
@@ -152,10 +138,7 @@ export class StepRecorder {
 
   #onValue(kind: Step["kind"], seen: Pick<Access, "site" | "call" | "value">, life: Life): Step | undefined {
     const { site, call, value } = seen;
-    if (kind === "catch") {
-      const step = this.#create(kind, { site, call, value: nameError(value) }, life, 0);
-      return Object.assign(step, { isNew: this.#noteOutcome(site, true) });
-    }
+    if (kind === "catch") return this.#create(kind, { site, call, value: nameError(value) }, life, 0);
     const holds = this.#scan(value);
     if (kind === "enter") {
       const own: StepCall = {
@@ -165,15 +148,9 @@ export class StepRecorder {
       };
       this.#calls.set(call, own);
       own.entry = this.#create(kind, seen, life, holds);
-      own.entry.isNew = this.#noteOutcome(site, true);
       return own.entry;
     }
-    const isNew = kind === "return" && !isObject(value) && this.#noteOutcome(site, value);
-    if (kind === "return" && !isNew && (holds & ~Holds.unknown) === 0) return undefined;
-    // A function that never ran before the fault has no usual result.
-    return Object.assign(this.#create(kind, seen, life, holds), {
-      isNew: isNew && this.#findSite(site).usual.size > 0,
-    });
+    return kind === "return" && (holds & ~Holds.unknown) === 0 ? undefined : this.#create(kind, seen, life, holds);
   }
 
   #onRead(read: Access, life: Life): Step | undefined {
@@ -185,9 +162,7 @@ export class StepRecorder {
     if (set === undefined && site.hasKey !== true && isObject(value)) return undefined;
     const step = this.#create("read", read, life, this.#scan(isObject(value) ? undefined : value, key));
     if (set === undefined) return step;
-    const others = set.time < this.#inquiry.faultAt ? this.#writers.get(set.place)?.lastWrites.values() : undefined;
-    const rival = others?.find((other) => other.life.node !== life.node && isRival(other, set));
-    return Object.assign(step, { set, rhythm: { count, longestGap }, rival });
+    return Object.assign(step, { set, rhythm: { count, longestGap } });
   }
 
   #onWrite(write: Write, life: Life): Step {
@@ -202,9 +177,6 @@ export class StepRecorder {
     if (key !== ANY_KEY && (write.growth !== 0 || site.method !== undefined)) this.#beat(cells, ANY_KEY, step);
     // The last write of an entry that is gone is kept only for the key of the failure.
     if (write.growth < 0 && (step.holds & Holds.key) === 0) cells.delete(key);
-    const known = this.#findSite(site);
-    if (step.time > Math.max(life.startedAt + START_UP, this.#inquiry.faultAt)) known.lastWrites.set(life.node, step);
-    this.#writers.set(known.place, known);
     return step;
   }
 
@@ -222,7 +194,7 @@ export class StepRecorder {
     const isPlain = value === null || /^(string|number|boolean)$/.test(typeof value);
     return {
       kind,
-      place: this.#findSite(site).place,
+      place: this.#findPlace(site),
       life,
       call: this.#findCall(call),
       index: this.#count++,
@@ -240,14 +212,6 @@ export class StepRecorder {
     else rhythm.last = step;
   }
 
-  /** @returns true if the site has had few outcomes before the first fault, and never this one. */
-  #noteOutcome(site: StepSite, outcome: unknown): boolean {
-    const { usual } = this.#findSite(site);
-    if (this.#cluster.kernel.now >= this.#inquiry.faultAt) return usual.size <= OUTCOMES_MAX && !usual.has(outcome);
-    if (usual.size <= OUTCOMES_MAX) usual.add(outcome);
-    return false;
-  }
-
   #keep(event: readonly Step[]): void {
     const [first] = event;
     const last = event.at(-1);
@@ -262,19 +226,15 @@ export class StepRecorder {
     return this.#calls.getOrInsertComputed(call, () => ({ outer: undefined, entry: undefined, test: undefined }));
   }
 
-  #findSite(site: StepSite): Site {
-    return this.#sites.getOrInsertComputed(site, ({ file, line, lastLine, owner, code, text, name }) => ({
-      place: {
-        file: relative(this.#folder, file).replaceAll("\\", "/"),
-        line,
-        lastLine,
-        owner,
-        code: maskSource(code),
-        text: maskSource(text),
-        name: maskSource(name),
-      },
-      usual: new Set(),
-      lastWrites: new Map(),
+  #findPlace(site: StepSite): StepPlace {
+    return this.#places.getOrInsertComputed(site, ({ file, line, lastLine, owner, code, text, name }) => ({
+      file: relative(this.#folder, file).replaceAll("\\", "/"),
+      line,
+      lastLine,
+      owner,
+      code: maskSource(code),
+      text: maskSource(text),
+      name: maskSource(name),
     }));
   }
 }
@@ -285,12 +245,6 @@ function link(entry: Step, passed: readonly Step[]): void {
   if (caller?.place.name.split(".").at(-1) !== entry.place.owner) return;
   entry.caller = caller;
   for (const step of passed) step.isOwn = true;
-}
-
-/** True for writes of two values to one variable. */
-function isRival(one: Step, other: Step): boolean {
-  const [path, otherPath] = [one, other].map((step) => step.path && formatPath(step.path as PathStep));
-  return one.value !== other.value && path !== undefined && path === otherPath;
 }
 
 /** The message of an error may hold anything. */

@@ -1,5 +1,5 @@
 import type { JSX, TargetedKeyboardEvent } from "preact";
-import { useMemo } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import { formatSeconds, parseTime } from "../../../text/units.ts";
 import { plural } from "../../../text/words.ts";
 import { bandAt } from "../../model/state-at.ts";
@@ -27,7 +27,9 @@ export function ClusterPane({ store }: PaneProps): JSX.Element {
     const props = { run, cursor, messageSet, onChoose: (node: number) => selectNode(store, node) };
     return isLarge ? <ClusterTiles {...props} /> : <ClusterMap {...props} />;
   }, [store, run, run.event, isLarge, cursor, messageSet]);
-  const time = formatSeconds(Math.round(cursor)).replace(" s", "");
+  // Any change of the store renders this pane again, also while the reader types.
+  const [typed, setTyped] = useState<string | undefined>(undefined);
+  const time = typed ?? formatSeconds(Math.round(cursor)).replace(" s", "");
   const onKeyDown = ({ key, currentTarget }: TargetedKeyboardEvent<HTMLInputElement>): void => {
     if (key !== "Enter" && key !== "Escape") return;
     const { value } = currentTarget;
@@ -51,6 +53,8 @@ export function ClusterPane({ store }: PaneProps): JSX.Element {
             aria-label="Time of the cursor, in seconds or with a unit"
             value={time}
             style={{ width: `calc(${time.length}ch + 8px)` }}
+            onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+            onBlur={() => setTyped(undefined)}
             onKeyDown={onKeyDown}
           />{" "}
           s

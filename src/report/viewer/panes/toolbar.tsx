@@ -5,6 +5,8 @@ import type { AxisName } from "../view-state.ts";
 import { Choice, Icon, IconButton, type PaneProps } from "./parts.tsx";
 
 const AXIS_NAMES: Readonly<Record<AxisName, string>> = { time: "Time", order: "Event order", hlc: "HLC" };
+/** By the number of ends that the ruler has. */
+const MEASURE_LABELS = ["Measure from cursor", "Measure to cursor", "Clear measurement"];
 
 export function Toolbar({ store, actions }: PaneProps): JSX.Element {
   const { player, view, run, runs, diff } = store;
@@ -73,6 +75,14 @@ export function Toolbar({ store, actions }: PaneProps): JSX.Element {
         ⋯
       </button>
       <div class="options extra">
+        <button
+          type="button"
+          id="measure"
+          class="btn phone"
+          onClick={view.ruler?.length === 2 ? actions.deselect : actions.measure}
+        >
+          {MEASURE_LABELS[view.ruler?.length ?? 0]}
+        </button>
         <span class="dim roomy" aria-hidden="true">
           Axis
         </span>
