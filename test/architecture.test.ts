@@ -36,6 +36,14 @@ describe("architecture of src/", () => {
     expect(starters.filter((path) => !/^(examine|lab\/run)\//.test(path))).toEqual([]);
   });
 
+  it.each([
+    ["what a pack says about the end of a node", /\.atEnd\?\.\(.*config|\.stores\?\.\(/],
+    ["the signs of a leader among replicas", /\.wasPrimary\b|\bchooseEvidence\(undefined/],
+  ])("reads %s only in the model", (_, sign) => {
+    const readers = [...sources()].flatMap(([path, text]) => (sign.test(text) ? path.replace(/\/.*/, "") : []));
+    expect([...new Set(readers)]).toEqual(["model"]);
+  });
+
   it("has no cycle of imports", () => {
     expect(findCycle(sources()).join(" → ")).toBe("");
   });

@@ -8,8 +8,8 @@
 // 3. `calm-load.ts` watches the scenario without faults, with a prober at each node. `writers.ts` finds that only n1 acknowledges
 //    there. That is a *fact*, and the failure quotes it.
 //
-// `clusters.ts` and `sessions.ts` say which nodes work together, `failover.ts` how long a leader's replacement takes, `storage.ts` where
-// data lives, and `audit.ts` whether it is judged. `describe.ts` prints the facts of a table.
+// `clusters.ts`, `groups.ts` and `sessions.ts` say which nodes work together, `failover.ts` how long a leader's replacement takes,
+// `storage.ts` where data lives, and `audit.ts` whether it is judged. `describe.ts` prints the facts of a table.
 //
 // No judge learns the design from the run that it judges. A guess may choose faults and their lengths, but it never sets a bound and
 // never removes a judge. A fact is measured only when somebody asks for it, and `examine` makes the runs.

@@ -5,8 +5,10 @@
 //   an API in front of PostgreSQL           `none` and `disk`: a storm may end all replicas of the API, and the data must stay
 import type { DataPlace } from "../history/promises/learn.ts";
 import { findDefinition } from "../lab/pack/lookups.ts";
+import type { ProgramDefinition } from "../lab/pack/program.ts";
 import type { Scenario } from "../lab/scenario/model.ts";
 import type { NodeGroup } from "../lab/scenario/nodes.ts";
+import type { SessionSurvey } from "./sessions.ts";
 import { readsWhatItWrites } from "./audit.ts";
 
 export type Storage = "disk" | "memory" | "none";
@@ -51,10 +53,30 @@ export function placeData(scenario: Scenario, writing: ReadonlySet<string>): Omi
   return { forgetful, hasStore: forgetful.length + listNodesWith(storage, "disk").length > 0 };
 }
 
+/** See {@link ProgramDefinition.atEnd}. */
+export type LossAtEnd = ReturnType<NonNullable<ProgramDefinition["atEnd"]>>;
+
+/** What the end of this node alone does to the data of the system. A member of a cluster recovers from its peers. */
+export function findLossAtEnd(scenario: Scenario, node: string, sessions?: SessionSurvey): LossAtEnd {
+  const group = scenario.nodeList.members.find(({ id }) => id === node)?.group;
+  const declared = (group && askPack(scenario, group)) ?? "recovers";
+  const isOnlyCopy = findStores(scenario).includes(node) || sessions?.onlyCopies.includes(node) === true;
+  return isOnlyCopy && declared !== "is-outside" ? "forgets" : declared;
+}
+
+/** Nodes that may not forget, as the packs know them. */
+export function findStores(scenario: Scenario): readonly string[] {
+  return scenario.catalog.packs.flatMap(({ draws }) => draws?.stores?.(scenario) ?? []);
+}
+
 /** A pack knows its servers by their settings. @returns `undefined` for any other program. */
-function findStorageOfPack(scenario: Scenario, { run, command, program, config }: NodeGroup): Storage | undefined {
+function askPack(scenario: Scenario, { run, command, program, config }: NodeGroup): LossAtEnd | undefined {
   const definition = (run ?? command) === undefined ? findDefinition(scenario, program) : undefined;
-  const atEnd = definition?.atEnd?.(config) ?? (definition?.isRealProcess === true ? "recovers" : undefined);
+  return definition?.atEnd?.(config) ?? (definition?.isRealProcess === true ? "recovers" : undefined);
+}
+
+function findStorageOfPack(scenario: Scenario, group: NodeGroup): Storage | undefined {
+  const atEnd = askPack(scenario, group);
   if (atEnd === undefined) return undefined;
   if (atEnd === "is-outside") return "none";
   return atEnd === "recovers" ? "disk" : "memory";

@@ -3,7 +3,7 @@ import type { Micros } from "../trace/record.ts";
 import { lasting, type Drafted, type IncidentDrawing } from "../lab/pack/incident.ts";
 import type { Scenario } from "../lab/scenario/model.ts";
 import { drawing } from "./generated-kinds.ts";
-import { findStores } from "../survey/fault-permissions.ts";
+import { findStores } from "../model/storage.ts";
 
 /** One incident: a power loss of the whole group, or an incident that a pack defines. */
 export function incidentArbitrary(scenario: Scenario, [first, last]: readonly [Micros, Micros]): Arbitrary<Drafted> {

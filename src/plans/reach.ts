@@ -5,7 +5,7 @@ import type { FaultSpec } from "../sim/faults/registry.ts";
 import { parseReference } from "../sim/faults/relations.ts";
 import { countMinority, isRole, parseRole, PRIMARY } from "../sim/faults/targets.ts";
 import { isAtCall, isTriggered, parseSign, readAtCall, type Trigger } from "../sim/faults/trigger.ts";
-import { findStores } from "../survey/fault-permissions.ts";
+import { findStores } from "../model/storage.ts";
 import type { Survey } from "../survey/survey.ts";
 import { createNodeMatcher, parseCallPattern } from "../trace/calls/pattern.ts";
 import { countVoters } from "./budget.ts";

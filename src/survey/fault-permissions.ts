@@ -3,6 +3,7 @@ import { listRefusals } from "../lab/scenario/check-refusals.ts";
 import type { Scenario } from "../lab/scenario/model.ts";
 import type { NodeGroup } from "../lab/scenario/nodes.ts";
 import { isProjectProgram } from "../lab/scenario/project-program.ts";
+import { findLossAtEnd } from "../model/storage.ts";
 import type { NodeSurvey, Survey } from "./survey.ts";
 
 /** The generated faults that are fair to a machine. */
@@ -52,7 +53,6 @@ export function createPermissions(scenario: Scenario, survey: Survey | undefined
   const { allow = [], spare = [] } = scenario.explore ?? {};
   const list = scenario.nodeList;
   const spared = new Set(spare.flatMap((name) => list.findMembers(name)));
-  const stores = [...findStores(scenario), ...(survey?.sessions?.onlyCopies ?? [])];
   const seen = new Map<string, NodeSurvey>(survey?.nodes.map((node) => [node.id, node]));
   const permissions = new Map<string, FaultPermissions>();
   for (const { spec, ids } of list.workloads) {
@@ -61,14 +61,13 @@ export function createPermissions(scenario: Scenario, survey: Survey | undefined
   }
   for (const { spec, ids } of list.groups) {
     const definition = spec.run === undefined ? findDefinition(scenario, spec.program) : undefined;
-    const atEnd = definition?.atEnd?.(spec.config) ?? "recovers";
     const usesLock = ids.some((id) => seen.get(id)?.lockMs !== undefined);
     for (const id of ids) {
       const { isOneOff = false, gaps } = seen.get(id) ?? {};
       if (isOneOff) continue;
       const mayStall = !spared.has(id);
-      const forgets = atEnd === "forgets" || atEnd === "saves-at-stop" || stores.includes(id);
-      const mayEnd = mayStall && atEnd !== "is-outside" && (!forgets || allow.includes("data-loss"));
+      const loss = findLossAtEnd(scenario, id, survey?.sessions);
+      const mayEnd = mayStall && loss !== "is-outside" && (loss === "recovers" || allow.includes("data-loss"));
       const refuses = listRefusals(definition).flatMap(({ kinds }) => kinds);
       const isOnlyCopy = survey?.sessions?.onlyCopies.includes(id) === true;
       const mayStepClock = (mayEnd || (mayStall && isOnlyCopy)) && (gaps === undefined || gaps.clock !== undefined);
@@ -78,7 +77,7 @@ export function createPermissions(scenario: Scenario, survey: Survey | undefined
         mayReset: true,
         mayStall,
         mayEnd,
-        mayStop: mayEnd || (mayStall && atEnd === "saves-at-stop" && !stores.includes(id)),
+        mayStop: mayEnd || (mayStall && loss === "saves-at-stop"),
         mayStepClock,
         mayLoseData: mayEnd && allow.includes("data-loss"),
         usesLock,
@@ -106,9 +105,4 @@ export function isServiceStack(scenario: Scenario, { hasLeader }: Survey): boole
 export function hasProjectNodes(scenario: Scenario): boolean {
   const hasModules = scenario.workload.some(({ client }) => client !== undefined);
   return hasModules || scenario.nodes.some((group) => isProjectProgram(scenario, group));
-}
-
-/** Nodes that may not forget, as the packs know them. */
-export function findStores(scenario: Scenario): readonly string[] {
-  return scenario.catalog.packs.flatMap(({ draws }) => draws?.stores?.(scenario) ?? []);
 }

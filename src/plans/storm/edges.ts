@@ -2,7 +2,7 @@
 import { lasting, type Draft } from "../../lab/pack/incident.ts";
 import { endsWithWorkloads, HEALING_MAX } from "../../lab/scenario/timeline.ts";
 import { countMinority } from "../../sim/faults/targets.ts";
-import { findStores } from "../../survey/fault-permissions.ts";
+import { findStores } from "../../model/storage.ts";
 import { formatDuration } from "../../text/units.ts";
 import type { Micros } from "../../trace/record.ts";
 import { countVoters } from "../budget.ts";

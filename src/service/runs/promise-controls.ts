@@ -2,8 +2,8 @@
 import type { ControlName } from "../../history/promises/learn.ts";
 import { chooseAuditedLoads } from "../../lab/run/audited-load.ts";
 import type { FaultInput, LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
-import { listFirstIds } from "../../lab/scenario/nodes.ts";
 import { findAgreementTime } from "../../lab/scenario/promises-schema.ts";
+import { findDataMembers } from "../../model/groups.ts";
 import { formatDuration } from "../../text/units.ts";
 import { createBaselineInput } from "./related-scenarios.ts";
 
@@ -40,13 +40,10 @@ export function createControlInputs(loaded: LoadedScenario): Record<ControlName,
     }),
   });
 
-  // The data lives in the clusters. A single node that clients ask is their gateway, or else has the data itself.
-  const all = scenario.nodeList.groups.flatMap(listFirstIds);
-  const clustered = [...scenario.nodeList.clusters.values()].flatMap((ids) => (ids.length > 1 ? ids : []));
-  const asked = all.filter((node) => choice.loads.some(({ nodes }) => nodes.includes(node)));
-  const isGateway = clustered.length > 0 && !asked.some((node) => clustered.includes(node));
-  const members = isGateway ? all.filter((node) => clustered.includes(node)) : asked;
-  const inner = isGateway ? all.filter((node) => !asked.includes(node)) : all;
+  const { members, inner } = findDataMembers(
+    scenario,
+    choice.loads.flatMap(({ nodes }) => nodes),
+  );
   const links = inner.flatMap((a) => inner.flatMap((b) => (a === b ? [] : [[a, b]])));
   const slow = {
     kind: "delay",

@@ -1,10 +1,9 @@
-// Joins the entries of `nodes` that are replicas of one service, as Compose files have them: backend01, backend02 and backend03.
+// Names the replicas of one service, which a Compose file may have as several entries: backend01, backend02 and backend03.
 import { createNodeNames } from "../../../lab/scenario/check-calls.ts";
 import type { Scenario } from "../../../lab/scenario/model.ts";
-import { listFirstIds } from "../../../lab/scenario/nodes.ts";
+import { listReplicaSets } from "../../../model/groups.ts";
 import type { Survey } from "../../../survey/survey.ts";
 import { listWords } from "../../../text/words.ts";
-import { isService } from "../../../lab/scenario/services.ts";
 
 /** Nodes that replace each other. */
 export interface Replicas {
@@ -12,21 +11,8 @@ export interface Replicas {
   readonly nodes: readonly string[];
 }
 
-/** One file may be an API and a worker, chosen by a variable. So entries are replicas only if they also have the same calls. */
-export function listReplicas(scenario: Scenario, { sites }: Survey): Replicas[] {
-  const describeCalls = (ids: readonly string[]): string[] =>
-    sites
-      .filter(({ from, to, type }) => from !== to && type === "call" && (ids.includes(from) || ids.includes(to)))
-      .map(({ name, from, to }) => `${ids.includes(from) ? `to ${to}` : "from"} ${name.split(" ").slice(3).join(" ")}`);
-  const alike = Map.groupBy(scenario.nodeList.groups, ({ spec, ids, index }) => {
-    const calls = [...new Set(describeCalls(ids))].sort();
-    const code = [spec.run, spec.args, spec.image, spec.command];
-    return isService(spec) && calls.length > 0 ? JSON.stringify([code, calls]) : String(index);
-  });
-  return [...alike.values()].map((groups) => {
-    const nodes = groups.flatMap(listFirstIds);
-    return { name: nameNodes(scenario, nodes), nodes };
-  });
+export function listReplicas(scenario: Scenario, survey: Survey): Replicas[] {
+  return listReplicaSets(scenario, survey).map((nodes) => ({ name: nameNodes(scenario, nodes), nodes }));
 }
 
 /** The name of their group, or else the start that their names share, such as `backend`. */

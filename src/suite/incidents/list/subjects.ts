@@ -5,7 +5,9 @@ import type { Scenario } from "../../../lab/scenario/model.ts";
 import type { NodeGroup } from "../../../lab/scenario/nodes.ts";
 import { isProjectProgram } from "../../../lab/scenario/project-program.ts";
 import { hasGenerator } from "../../../lab/scenario/timeline.ts";
-import { chooseEvidence, findLoad } from "../../../model/failover.ts";
+import { findLoad } from "../../../model/failover.ts";
+import { findServiceLead, listLedGroups, listTalkingGroups } from "../../../model/groups.ts";
+import { findLossAtEnd } from "../../../model/storage.ts";
 import { isAudited } from "../audited-table.ts";
 import type { NodeSurvey, ServiceGroup, Site, Survey } from "../../../survey/survey.ts";
 import { GRACE } from "../../../sim/faults/process/outage.ts";
@@ -130,7 +132,7 @@ export class Subjects {
     this.#replicas = listReplicas(this.#scenario, this.#survey);
     // A search has recipes of its own for clusters and for programs on ports, so their tables must be asked for.
     const isAskedFor = this.#scenario.incidents !== undefined;
-    const talking = isAskedFor ? this.#listTalking() : [];
+    const talking = isAskedFor ? listTalkingGroups(this.#scenario, this.#survey) : [];
     this.clusters = this.#listClusters(talking);
     const { others, members } = this.#listNodeCallers(isAskedFor, talking.flat());
     const callers = [...others, ...(isAskedFor ? this.#listCallersOnPorts() : [])];
@@ -156,15 +158,6 @@ export class Subjects {
     this.controllers = all
       .filter(isOnlyController)
       .map(({ target, nodes }) => this.#describeDependency({ name: target, nodes }, members));
-  }
-
-  /** The members of each cluster that has messages between them. */
-  #listTalking(): string[][] {
-    const { cluster, sites } = this.#survey;
-    return [...this.#scenario.nodeList.clusters.values()]
-      .map((ids) => this.#replicas.flatMap(({ nodes }) => nodes).filter((id) => ids.includes(id)))
-      .map((ids) => ids.filter((id) => cluster?.peers.includes(id)))
-      .filter((ids) => sites.some(({ from, to }) => from !== to && ids.includes(from) && ids.includes(to)));
   }
 
   /** Replicas whose data is judged, and that call another program of the project in place of each other. */
@@ -209,10 +202,7 @@ export class Subjects {
 
   #listClusters(talking: readonly string[][]): Cluster[] {
     const { cluster } = this.#survey;
-    const withRoles = talking.filter((ids) => this.#listSurveys(ids).some((node) => node.hasLed || node.wasPrimary));
-    const evidence = withRoles.length > 0 ? "role" : cluster?.hasLeader === true ? cluster.evidence : undefined;
-    if (evidence === undefined) return [];
-    return (withRoles.length > 0 ? withRoles : talking).map((nodes) => {
+    return listLedGroups(talking, this.#survey).map(({ nodes, evidence }) => {
       const target = nameNodes(this.#scenario, nodes);
       return {
         ...this.#describe({ name: target, nodes }, []),
@@ -278,24 +268,16 @@ export class Subjects {
     const { name, nodes } = replicas;
     const own = this.#listSites(({ from }) => nodes.includes(from));
     const sites = own.length > 0 ? own : this.#listSites(({ to }) => nodes.includes(to));
-    const hasLed = this.#listSurveys(nodes).some((node) => node.hasLed);
-    const hasLock = this.#listSurveys(nodes).some((node) => node.hasLock);
-    // A replica that nobody asks is no standby.
-    const areAllAtWork = this.#listSurveys(nodes).every(({ gaps }) => "traffic" in gaps);
-    const isSolo =
-      areAllAtWork && sites.some(({ isOfOneNode, contested }) => isOfOneNode === true && contested === "write");
-    const load = findLoad(this.#survey.loads, nodes);
-    const hasOneWriter = load?.writers.value === "one";
-    const isShownByAnswers = !hasLed && !hasLock && chooseEvidence(undefined, load) === "acknowledgements";
-    const role =
-      hasLock && !hasLed ? "the lock holder" : hasLed || isSolo || isShownByAnswers ? "the leader" : undefined;
+    const lead = findServiceLead(nodes, { ...this.#survey, sites });
+    const role = lead && (lead === "lock" ? "the lock holder" : "the leader");
+    const hasOneWriter = findLoad(this.#survey.loads, nodes)?.writers.value === "one";
     const hasPeerTraffic = own.some(({ to }) => nodes.includes(to));
     return {
       ...this.#describe(replicas, sites),
       victim: nodes.length > 1 ? `${role ?? "one replica"} of ${name}` : name,
-      hasRole: role !== undefined,
-      isAtHolder: hasLed || hasLock || isShownByAnswers,
-      leader: isShownByAnswers ? { nodes, evidence: "acknowledgements", failover: undefined } : undefined,
+      hasRole: lead !== undefined,
+      isAtHolder: lead !== undefined && lead !== "work",
+      leader: lead === "acknowledgements" ? { nodes, evidence: "acknowledgements", failover: undefined } : undefined,
       dependencies,
       readsClock: this.#readsClock(nodes),
       lockStores: this.#listLockStores({
@@ -393,7 +375,7 @@ export class Subjects {
   }
 
   #isOutside(node: string): boolean {
-    return this.#findDefinition(node)?.atEnd?.(this.#findGroup(node)?.config ?? {}) === "is-outside";
+    return findLossAtEnd(this.#scenario, node) === "is-outside";
   }
 
   #isRequest({ type, protocol }: Site): boolean {
