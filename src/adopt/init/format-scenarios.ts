@@ -39,7 +39,8 @@ export function createScenario({ name, nodes, front }: StackDraft, folder: strin
   const common = { name, about: "The services start and run without faults.", nodes: formatNodes(nodes, folder) };
   if (front === undefined) return { ...common, checks: ["all"], duration: SLOW_LOAD_LENGTH };
   const balancer = nodes.find(({ program }) => program === "load-balancer");
-  const target = balancer === undefined ? `http://${front.name}:${front.port}` : `http://${balancer.name}`;
+  const target =
+    balancer === undefined ? `http://${front.host ?? front.name}:${front.port}` : `http://${balancer.name}`;
   return {
     ...common,
     workload: [{ kind: "http", target, clients: 1, ...load, mayEndEarly: true, steps: [createStep(front)] }],

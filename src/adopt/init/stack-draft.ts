@@ -78,6 +78,8 @@ export interface NodeDraft {
 /** The HTTP service that receives the first workload. */
 export interface FrontService {
   readonly name: string;
+  /** The name that it shares with its replicas, if those are services of their own. */
+  readonly host?: string;
   readonly port: number;
   /** Path of its health check, if the project names one. */
   readonly health?: string | undefined;
@@ -135,6 +137,6 @@ export function findFreeName(names: readonly string[], nodes: readonly Pick<Node
   return [...names, ...numbered].find(isFree) as string;
 }
 
-export function createBalancer(name: string, { name: group, port, health }: FrontService): NodeDraft {
-  return { name, program: "load-balancer", config: { to: `${group}:${port}`, health } };
+export function createBalancer(name: string, { name: group, host = group, port, health }: FrontService): NodeDraft {
+  return { name, program: "load-balancer", config: { to: `${host}:${port}`, health } };
 }

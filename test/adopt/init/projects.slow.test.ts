@@ -86,6 +86,19 @@ describe("the Compose file", () => {
     expect(gaps).toEqual([expect.stringMatching(/^pool: a pooler is not simulated/)]);
   });
 
+  it("aims the load at all services of one anchor, and not at another use of their file", async () => {
+    const compose = `x-node: &node { build: . }
+services:
+  a: { <<: *node, ports: ["81:3000"], environment: { ID: a } }
+  b: { <<: *node, ports: ["82:3000"], environment: { ID: b } }
+  admin: { <<: *node, ports: ["83:3000"], environment: { ID: c, IS_ADMIN: "1" } }`;
+    const { nodes, paths } = await init({ ...BUILT, "compose.yaml": compose });
+    expect(nodes).toMatchObject({ a: { aliases: ["servers"] }, b: { aliases: ["servers"] } });
+    expect(nodes["admin"]).not.toHaveProperty("aliases");
+    expect(readFileSync(paths[0]!, "utf8")).toContain("target: http://servers:3000");
+    expect(await outcomeOf(paths[0]!)).toBe("holds");
+  });
+
   it("puts equal services behind one balancer", async () => {
     const compose = "services:\n  a: { build: . }\n  b: { build: . }\n  nginx: { image: nginx, depends_on: [a, b] }";
     const { nodes, paths } = await init({ ...BUILT, "compose.yaml": compose });

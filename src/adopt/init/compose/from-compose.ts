@@ -191,7 +191,7 @@ class ComposeStack {
   readonly #converted: ReadonlyMap<string, Converted>;
   readonly #groups: readonly ServiceGroup[];
   readonly #balancer: string | undefined;
-  /** Services behind the balancer that run the same file, and the name that they share. */
+  /** The replicas of the front service, and the name that they share. */
   readonly #twins: { readonly keys: readonly string[]; readonly alias: string };
 
   constructor(
@@ -208,18 +208,18 @@ class ComposeStack {
     const [name, service] = chooseFront(servers, gateway) ?? [];
     const front =
       name === undefined ? undefined : createFront(name, service as Service, converted.get(name) as Converted);
-    this.front = front;
     this.#balancer = front && gateway?.name;
     const describe = (key: string): string => {
       const { process, port } = converted.get(key) as Converted;
-      return `${findMain(process?.actions ?? [])?.file ?? key}:${port ?? 0}`;
+      const { command, variables } = services.get(key) as Service;
+      // One file may also be two services. Without a balancer, only like settings show that they are replicas.
+      const settings = gateway === undefined ? [command, Object.keys(variables).sort()] : [];
+      return JSON.stringify([findMain(process?.actions ?? [])?.file ?? key, port, settings]);
     };
-    const keys =
-      front && this.#balancer !== undefined
-        ? [...services.keys()].filter((key) => describe(key) === describe(front.name))
-        : [];
+    const keys = front ? [...services.keys()].filter((key) => describe(key) === describe(front.name)) : [];
     const taken = [...services.keys()].map((name) => ({ name }));
     this.#twins = { keys: keys.length > 1 ? keys : [], alias: findFreeName(["servers"], taken) };
+    this.front = front && keys.length > 1 ? { ...front, host: this.#twins.alias } : front;
   }
 
   createPart(key: string): NodeDraft | PlacedService | undefined {
@@ -238,14 +238,7 @@ class ComposeStack {
       const ports = [key, ...poolers].flatMap((one) => this.#services.get(one)?.ports ?? []);
       return { ...common, published: ports.flatMap(({ published }) => published ?? []), ...server };
     }
-    if (this.front !== undefined && key === this.#balancer)
-      return {
-        ...createBalancer(key, {
-          ...this.front,
-          name: this.#twins.keys.length > 0 ? this.#twins.alias : this.front.name,
-        }),
-        ...common,
-      };
+    if (this.front !== undefined && key === this.#balancer) return { ...createBalancer(key, this.front), ...common };
     if (process === undefined) return undefined;
     const conditions = [...this.#services.values()].flatMap((other) => listDependencies(other)[key] ?? []);
     const isSetUp = conditions.includes("service_completed_successfully");
