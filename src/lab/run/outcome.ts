@@ -31,6 +31,11 @@ const EXIT_CODES: Readonly<Record<Exclude<Outcome, "interrupted">, number>> = {
   "internal-error": 70,
 };
 
+/** True for the exit code of a run without a verdict. That is no failure. */
+export function isUndecidedExit(exitCode: number): boolean {
+  return exitCode === EXIT_CODES.inconclusive || exitCode === EXIT_CODES["inert-fault"];
+}
+
 /** Which outcome wins when several apply. */
 const PRECEDENCE: readonly Outcome[] = [
   "non-deterministic",

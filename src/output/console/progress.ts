@@ -1,4 +1,4 @@
-import { exitCodeOf } from "../../lab/run/outcome.ts";
+import { exitCodeOf, isUndecidedExit } from "../../lab/run/outcome.ts";
 import type { RunEvent } from "../../search/sweep/run-batch.ts";
 import { readAccount } from "../../results/account.ts";
 import { isHopelessStart } from "../../results/findings.ts";
@@ -166,7 +166,7 @@ export class Progress {
     if (exitCode === exitCodeOf("violated") && !this.#failures.has(what)) this.#announce?.(event);
     for (const site of sites) this.#sites.add(site);
     for (const signature of found) this.#findings.add(signature);
-    if (exitCode === exitCodeOf("inconclusive") || exitCode === exitCodeOf("inert-fault")) this.#inconclusive++;
+    if (isUndecidedExit(exitCode)) this.#inconclusive++;
     else if (exitCode !== 0) this.#failures.set(what, (this.#failures.get(what) ?? 0) + 1);
     this.#update();
   }

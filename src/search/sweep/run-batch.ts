@@ -16,7 +16,7 @@ import { asChecked } from "../../lab/run/warnings.ts";
 import type { IncidentOutcome } from "../../runner/failures/incident-outcome.ts";
 import { parseTimingSeed } from "../../suite/incidents/timings.ts";
 import { foldRuns } from "./fold-runs.ts";
-import { worstExitCode } from "../../lab/run/outcome.ts";
+import { isUndecidedExit, worstExitCode } from "../../lab/run/outcome.ts";
 import { selectOutageMetrics } from "../../results/metrics.ts";
 import { countMetrics, listDrawn } from "./count-metrics.ts";
 import { readMainItem } from "../../examine/failure/stored-names.ts";
@@ -121,7 +121,7 @@ async function runSeed(
     runs.push(run);
     for (const [id, outcome] of Object.entries(run.outcomes.tallies[scenario]?.incidents ?? {}))
       onIncident?.({ scenario, id, outcome });
-    if (source.isBailing === true && run.outcomes.failures.length > 0) break;
+    if (source.isBailing === true && run.outcomes.failures.length > 0 && !isUndecidedExit(run.event.exitCode)) break;
   }
   if (runs.length === 1) return runs[0];
   const outcomes = foldRuns(

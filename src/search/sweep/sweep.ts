@@ -18,6 +18,7 @@ import {
   type SearchFacts,
 } from "./plan.ts";
 import { createSweepResult, type SweepResult } from "./result.ts";
+import { isUndecidedExit } from "../../lab/run/outcome.ts";
 import type { RunEvent, SweepSource } from "./run-batch.ts";
 import type { BatchResult } from "./statistics.ts";
 import type { PlanMode } from "../strategies/strategies.ts";
@@ -201,7 +202,7 @@ export async function* runBatches(
   };
   const hear = (run: RunEvent): void => {
     onRun?.(run);
-    if (run.what !== "" && ++failures === bail) stop();
+    if (run.what !== "" && !isUndecidedExit(run.exitCode) && ++failures === bail) stop();
   };
   const begin = (): void => {
     while (!isOver && running.size < executor.width) {

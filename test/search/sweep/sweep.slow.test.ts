@@ -46,6 +46,19 @@ describe("a sweep", () => {
       parts.push({ file: shard, result: await sweep([scenario], { seeds: "1..12", shard }) });
     expect(sweepJson(mergeSweeps(parts))).toBe(sweepJson(whole));
   });
+
+  it("bails at a failure, and not at a run without a verdict", async () => {
+    const unmet = loaded({
+      ...input,
+      expect: [],
+      faults: [{ kind: "crash", node: "leader", at: "1ms", until: "2ms" }],
+    });
+    const undecided = await sweep([unmet], { seeds: "1..3", bail: 1 });
+    expect(undecided.tallies[0]?.outcomes).toEqual({ "inert-fault": 3 });
+
+    const failing = await sweep([loaded(input)], { seeds: "1..12", bail: 1 });
+    expect(failing.tallies[0]?.outcomes.violated).toBe(1);
+  });
 });
 
 /** An executor whose units end when the test says so. */
