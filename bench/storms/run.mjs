@@ -10,7 +10,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, openSync, readFileSync } from "node:fs";
+import { closeSync, globSync, openSync, readFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { readProcessorSeconds } from "../tree-seconds.mjs";
@@ -19,8 +19,10 @@ import { writeCase } from "./write-case.mjs";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const POLL_MS = 100;
-/** What `run` and `sweep` print as soon as they have a failure, and before they explain it. */
-const FAILURE = /^(?:✗ \S+ › .+? {2}|writing report 1 of)/m;
+/** What `run` and `sweep` print as soon as they have a failure. */
+const FAILURE = /^✗ \S+ › .+? {2}/m;
+/** A sweep of 0.14.0 prints only this, and also ends at an inconclusive storm. */
+const REPORT = /^writing report 1 of \d+, for seed (\d+)/m;
 const VERDICTS = { 0: "green", 1: "red", 3: "inconclusive" };
 
 const { values, positionals: wanted } = parseArgs({
@@ -42,12 +44,12 @@ const isWanted = ({ system, name }) => wanted.length === 0 || wanted.includes(sy
 const mistakes = MISTAKES.filter(isWanted);
 assert(mistakes.length > 0, `No system or mistake is named ${wanted.join(" or ")}.`);
 
-const nameSeeds = (count) => `${values.first}..${Number(values.first) + count - 1}`;
+const nameSeeds = (first, count) => `${first}..${Number(first) + count - 1}`;
 
 /** Runs a command of Faultline. It is killed after `secondsMax` of CPU time, or once it has a failure. */
 async function measure(folder, args, secondsMax) {
   const logPath = join(folder, `${args[0]}.txt`);
-  const hasFailed = () => FAILURE.test(readFileSync(logPath, "utf8"));
+  const find = (pattern) => pattern.exec(readFileSync(logPath, "utf8"));
   const log = openSync(logPath, "w");
   const before = readProcessorSeconds();
   const command = [join(checkout, "dist/cli/start.js"), ...args, "--bail", "--workers", "1"];
@@ -58,15 +60,35 @@ async function measure(folder, args, secondsMax) {
     if (isKilled) return;
     // A process that ends during a reading is missing from it.
     seconds = Math.max(seconds, readProcessorSeconds() - before);
-    isKilled = seconds >= secondsMax || hasFailed();
+    isKilled = seconds >= secondsMax || (find(FAILURE) ?? find(REPORT)) !== null;
     if (isKilled) process.kill(-Number(child.pid), "SIGKILL");
   }, POLL_MS);
   const [exitCode] = await once(child, "exit");
   clearInterval(poll);
   closeSync(log);
-  const verdict = hasFailed() ? "red" : isKilled ? "out of time" : VERDICTS[exitCode];
+  if (find(FAILURE) !== null) return { verdict: "red", seconds };
+  const [, lastSeed] = find(REPORT) ?? [];
+  if (lastSeed !== undefined) return { verdict: hasViolation(folder) ? "red" : "stopped", seconds, lastSeed };
+  const verdict = isKilled ? "out of time" : VERDICTS[exitCode];
   assert(verdict !== undefined, `Faultline exited with ${exitCode}. See ${logPath}.`);
   return { verdict, seconds };
+}
+
+function hasViolation(folder) {
+  const [journal] = globSync(join(folder, "reports/*/journal.jsonl"));
+  return /"outcomes":\{[^}]*"violated"/.test(readFileSync(journal, "utf8"));
+}
+
+/** Goes on after a storm that has stopped the sweep without a failure. */
+async function sweep(folder, { count, secondsMax }) {
+  let total = 0;
+  for (let first = Number(values.first); ;) {
+    const args = ["sweep", "storms.yaml", "--seeds", nameSeeds(first, Number(values.first) + count - first)];
+    const { verdict, seconds, lastSeed } = await measure(folder, args, secondsMax - total);
+    total += seconds;
+    if (verdict !== "stopped") return { verdict, seconds: total };
+    first = Number(lastSeed) + 1;
+  }
 }
 
 const printRow = (...cells) => console.log(`| ${cells.join(" | ")} |`);
@@ -80,8 +102,8 @@ async function huntMistakes() {
   printHead("system", "mistake", "verdict", "CPU s");
   let found = 0;
   for (const mistake of mistakes) {
-    const args = ["sweep", "storms.yaml", "--seeds", nameSeeds(1_000)];
-    const { verdict, seconds } = await measure(writeCase(parent, mistake), args, Number(values.seconds));
+    const limits = { count: 1_000, secondsMax: Number(values.seconds) };
+    const { verdict, seconds } = await sweep(writeCase(parent, mistake), limits);
     if (verdict === "red") found++;
     printRow(mistake.system, mistake.name, verdict, seconds.toFixed(1));
   }
@@ -93,7 +115,7 @@ async function checkCorrectSystems() {
   printHead("system", "verdict", "CPU s");
   let areAllGreen = true;
   for (const system of Object.keys(SYSTEMS).filter((name) => isWanted({ system: name }))) {
-    const args = ["sweep", "storms.yaml", "--seeds", nameSeeds(Number(values.correct))];
+    const args = ["sweep", "storms.yaml", "--seeds", nameSeeds(values.first, Number(values.correct)), "--no-report"];
     const { verdict, seconds } = await measure(writeCase(parent, { system, name: "correct" }), args, Infinity);
     printRow(system, verdict, seconds.toFixed(0));
     areAllGreen &&= verdict === "green";
