@@ -19,8 +19,8 @@ import { drawEpisodes, listHands } from "./recipes/episodes.ts";
 import { drawDense } from "./storm/storm.ts";
 import { Victims } from "./storm/victims.ts";
 
-/** A search has no row for each single fault of a service, as a table has, so more of its runs are aimed. */
-type Column = "cluster" | "builtIn" | "service" | "searchedService";
+/** A search has no row for each single fault, as a table has, so more of its runs are aimed. */
+type Column = "cluster" | "searchedCluster" | "builtIn" | "service" | "searchedService";
 
 export interface Generator {
   readonly name: string;
@@ -34,7 +34,7 @@ export interface Generator {
 
 export const DENSE: Generator = {
   name: "dense",
-  weights: { cluster: 4, builtIn: 6, service: 12, searchedService: 2 },
+  weights: { cluster: 14, searchedCluster: 4, builtIn: 6, service: 12, searchedService: 2 },
   countOpeningRuns: ({ template: { scenario }, survey, permit }) => {
     // Faults on idle programs would only delay the final checks, which may hold at their usual time alone.
     const isIdle = survey?.sites.length === 0 && scenario.finally.length > 0 && scenario.plan === undefined;
@@ -46,7 +46,7 @@ export const DENSE: Generator = {
 
 const LOAD: Generator = {
   name: "load",
-  weights: { cluster: 0, builtIn: 0, service: 0, searchedService: 4 },
+  weights: { cluster: 0, searchedCluster: 0, builtIn: 0, service: 0, searchedService: 4 },
   countOpeningRuns: (subject) => listLoadFamilies(subject).length,
   draw: drawLoad,
 };
@@ -55,7 +55,7 @@ const LOAD: Generator = {
 const FAMILIES = 10;
 const AIMED: Generator = {
   name: "aimed",
-  weights: { cluster: 1, builtIn: 2, service: 6, searchedService: 15 },
+  weights: { cluster: 1, searchedCluster: 1, builtIn: 2, service: 6, searchedService: 15 },
   countOpeningRuns: (subject) => findSearchSpace(subject).families.length,
   draw: drawAimed,
 };
@@ -64,7 +64,7 @@ const GENERATORS: readonly Generator[] = [
   LOAD,
   {
     name: "episodes",
-    weights: { cluster: 9, builtIn: 6, service: 5, searchedService: 5 },
+    weights: { cluster: 19, searchedCluster: 9, builtIn: 6, service: 5, searchedService: 5 },
     countOpeningRuns: (subject) => listHands(subject).opening,
     needsScale: true,
     draw: drawEpisodes,
@@ -73,7 +73,7 @@ const GENERATORS: readonly Generator[] = [
   AIMED,
   {
     name: "call recipe",
-    weights: { cluster: 1, builtIn: 0, service: 3, searchedService: 6 },
+    weights: { cluster: 1, searchedCluster: 1, builtIn: 0, service: 3, searchedService: 6 },
     countOpeningRuns: (subject) => new Set(listCallRecipes(subject)).size,
     draw: drawCallRecipe,
   },
@@ -86,7 +86,11 @@ function findDeck(subject: Subject): readonly Generator[] {
     const { survey, permit, isSearch } = subject;
     // Only a dense storm has as many faults as a plan asks for, each on one of its targets.
     if (survey === undefined || permit.limitsStorms) return [DENSE];
-    const columns = { subject: "cluster", "built-in": "builtIn", part: undefined } as const;
+    const columns = {
+      subject: isSearch ? "searchedCluster" : "cluster",
+      "built-in": "builtIn",
+      part: undefined,
+    } as const;
     const column = (survey.cluster && columns[survey.cluster.standing]) ?? (isSearch ? "searchedService" : "service");
     const fitting = GENERATORS.filter((one) => one.weights[column] > 0 && one.countOpeningRuns(subject) > 0);
     if (fitting.length === 0) return [DENSE];

@@ -1,14 +1,20 @@
-// Recipes for any cluster. Most mistakes that need two faults have one form: the first puts the system into an unusual state, and the
-// second hits a node that holds that state. There are few such states:
-//
-//   suspicion   the victim has just gone                     restart its partner
-//   reaction    a node makes an unusual step                 restart that node, or take it away
-//   degraded    writes are acknowledged without the victim   restart the others, or take one more away
-//   return      the victim comes back                        take its peers away, or let it start alone
-//   recovery    it makes its first steps                     restart it again
+// Recipes for any cluster. Most take a node away, and then add one of the faults of `complications.ts`.
 import type { Site } from "../../survey/survey.ts";
 import { formatMs, nameNodes } from "../draw.ts";
 import type { Cast } from "./cast.ts";
+import {
+  ENDS,
+  failDuringRecovery,
+  isCluster,
+  listAll,
+  LONG,
+  REMOVALS,
+  restartOthers,
+  restartPartner,
+  restartReactor,
+  returnAlone,
+  swapForPeers,
+} from "./complications.ts";
 import type { Absence, Depth, Episode, Recipe, Way } from "./episode.ts";
 
 const ANY_WAY: readonly Way[] = [
@@ -24,18 +30,13 @@ const ANY_WAY: readonly Way[] = [
   "pause",
   "hold",
 ];
-const REMOVALS: readonly Way[] = ["cut", "cut", "kill", "crash"];
-const ENDS: readonly Way[] = ["kill", "crash", "crash"];
-const LONG: readonly Depth[] = ["served", "served", "settled"];
-
-const isCluster = ({ members }: Cast): boolean => members.length > 1;
 
 /** The first fault of most recipes. */
 function remove(episode: Episode, victim: string, ways: readonly Way[], depths: readonly Depth[]): Absence {
   const nodes = episode.withAllies(victim);
   const ofSeveral = ways.filter((way) => nodes.length > 1 && REMOVALS.includes(way));
   const way = episode.way(nodes, ...(ofSeveral.length > 0 ? ofSeveral : ways));
-  return episode.away(nodes, way, episode.pick(...depths));
+  return episode.away(nodes, way, episode.pick(...depths), episode.startFor(victim));
 }
 
 function listSites({ survey, members }: Cast, isWanted: (site: Site) => boolean = () => true): Site[] {
@@ -46,12 +47,6 @@ function listClientCalls({ survey, members }: Cast): Site[] {
   return survey.sites.filter(
     ({ isOfClient, type, to }) => isOfClient === true && type === "call" && members.includes(to),
   );
-}
-
-/** Those that can lose their power together. */
-export function listAll({ members, gateways, permit }: Cast): string[] {
-  const permitted = members.filter((node) => permit.mayHit({ kind: "crash" }, node));
-  return permitted.some((node) => !gateways.includes(node)) ? permitted : members.slice(0, 1);
 }
 
 export const POWER_LOSS_OF_ALL: Recipe = {
@@ -80,15 +75,7 @@ export const ABSENCE_RECIPES: readonly Recipe[] = [
         [...REMOVALS, "link", "deaf"],
         ["lag", ...LONG],
       );
-      for (let round = episode.pick(1, 1, 2, 3); round > 0; round--) {
-        const next = episode.peersOf(absence, absence.nodes.length > 1 ? "some" : episode.pick("all", "some"));
-        // A victim whose process has ended needs a moment to join again.
-        const delay = episode.chance(0.35) ? { at: formatMs(episode.failovers(1 / 50, 1 / 2)) } : {};
-        absence = episode.away(next, episode.way(next, ...REMOVALS), episode.pick(...LONG), {
-          since: absence.stop,
-          ...delay,
-        });
-      }
+      for (let round = episode.pick(1, 1, 2, 3); round > 0; round--) absence = swapForPeers(episode, absence);
     },
   },
   {
@@ -107,15 +94,7 @@ export const ABSENCE_RECIPES: readonly Recipe[] = [
     about: "A node is taken away, and one that works with it restarts before anybody has noticed.",
     weight: 4,
     fits: isCluster,
-    write: (episode) => {
-      const absence = remove(episode, episode.member(), ANY_WAY, LONG);
-      const nodes = episode.chance(0.7) ? [episode.partnerOf(absence)] : episode.peersOf(absence, "all");
-      episode.bounce(nodes, {
-        since: absence.start,
-        at: formatMs(episode.failovers(1 / 200, 1 / 2)),
-        until: absence.stop,
-      });
-    },
+    write: (episode) => restartPartner(episode, remove(episode, episode.member(), ANY_WAY, LONG)),
   },
   {
     name: "pause the leader",
@@ -131,9 +110,7 @@ export const ABSENCE_RECIPES: readonly Recipe[] = [
       const nodes = episode.withAllies(episode.member());
       const wait = episode.pick(episode.failovers(1, 2), 1.2 * episode.slowest);
       const absence = episode.away(nodes, episode.way(nodes, ...REMOVALS), 2 * wait + 2 * episode.failover);
-      const others = episode.chance(0.5) ? [episode.partnerOf(absence)] : episode.peersOf(absence, "all");
-      const at = { after: "served", nth: episode.pick(2, 5), since: formatMs(wait), within: formatMs(wait) };
-      episode.bounce(others, { since: absence.start, at, until: absence.stop });
+      restartOthers(episode, { ...absence, wait });
     },
   },
   {
@@ -156,10 +133,14 @@ export const ABSENCE_RECIPES: readonly Recipe[] = [
     fits: isCluster,
     write: (episode) => {
       const absence = remove(episode, episode.member(), [...REMOVALS, "pause"], LONG);
+      if (episode.chance(0.5)) return restartReactor(episode, absence);
       const start = episode.atUnusual(absence.start, { within: absence.length });
-      if (episode.chance(0.5)) episode.bounce(["caller"], { ...start, until: absence.stop });
-      else
-        episode.away(["caller"], episode.way([], ...REMOVALS, "mute", "pause"), episode.pick("brief", "served"), start);
+      return episode.away(
+        ["caller"],
+        episode.way([], ...REMOVALS, "mute", "pause"),
+        episode.pick("brief", "served"),
+        start,
+      );
     },
   },
   {
@@ -176,17 +157,8 @@ export const ABSENCE_RECIPES: readonly Recipe[] = [
     name: "fail again during a recovery",
     about: "A node returns, and it or another one restarts or leaves at an unusual step.",
     weight: 3,
-    write: (episode) => {
-      const absence = remove(episode, episode.member(), [...ENDS, "cut"], ["brief", ...LONG]);
-      const start = episode.atUnusual(absence.stop, { within: 2 * episode.failover });
-      const nodes = episode.pick(
-        ["caller"],
-        absence.nodes,
-        isCluster(episode.cast) ? episode.peersOf(absence, "all") : absence.nodes,
-      );
-      if (episode.chance(0.5)) episode.bounce(nodes, start);
-      else episode.away(nodes, episode.way(nodes, ...ENDS), "served", start);
-    },
+    write: (episode) =>
+      failDuringRecovery(episode, remove(episode, episode.member(), [...ENDS, "cut"], ["brief", ...LONG])),
   },
   {
     name: "let a node return alone",
@@ -310,12 +282,3 @@ export const ABSENCE_RECIPES: readonly Recipe[] = [
     },
   },
 ];
-
-function returnAlone(episode: Episode, absence: Absence): void {
-  const [nodes, way] = episode.chance(0.6)
-    ? [absence.nodes, "cut" as const]
-    : [[episode.partnerOf(absence)], "kill" as const];
-  episode.away(nodes, way, episode.pick<Depth | number>(episode.failovers(0.5, 2), "served", "settled"), {
-    since: absence.stop,
-  });
-}

@@ -3,8 +3,9 @@ import type { Draft } from "../../lab/pack/incident.ts";
 import type { Site } from "../../survey/survey.ts";
 import { formatMs, nameNodes, SECOND } from "../draw.ts";
 import type { FaultRef } from "../fault-list.ts";
-import { listAll, POWER_LOSS_OF_ALL } from "./absences.ts";
+import { POWER_LOSS_OF_ALL } from "./absences.ts";
 import type { Cast } from "./cast.ts";
+import { listAll } from "./complications.ts";
 import type { Episode, Fields, Recipe, Way } from "./episode.ts";
 import { isSubject } from "./logs.ts";
 
@@ -37,11 +38,9 @@ function cutPowerAtDisk(episode: Episode, nodes: readonly string[], ways: readon
   const syncBy = episode.pick("1ms", "5ms", "20ms", "50ms");
   const all = nameNodes(episode.cast.durable.filter((node) => episode.cast.permit.mayHit({ kind: "crash" }, node)));
   const lasting = { ...episode.start, for: formatMs(episode.failover + SECOND) };
-  const widened = episode.ride(
-    episode.chance(0.67)
-      ? { kind: "disk-slow", ...all, syncBy, ...lasting }
-      : { kind: "disk-torn-write", ...all, ...lasting },
-  );
+  const widened = episode.ride({ kind: "disk-slow", ...all, syncBy, ...lasting });
+  if (widened.isKept && episode.chance(0.5))
+    episode.ride({ kind: "disk-torn-write", ...all, since: widened.start, until: widened.stop });
   const start = episode.atStep(listDiskSites(episode.cast), ["before", "after"]);
   return episode.bounce(
     nodes,
@@ -124,10 +123,14 @@ export const CORRUPTION_RECIPES: readonly Recipe[] = [
 export const DISK_RECIPES: readonly Recipe[] = [
   {
     name: "cut the power at a step of the disk",
-    about: "Syncs are slow meanwhile, or writes are torn.",
+    about: "Syncs are slow meanwhile, and writes may be torn. A later restart reads what was appended to the remains.",
     weight: 3,
     fits: hasDisks,
-    write: (episode) => cutPowerAtDisk(episode, episode.chance(0.67) ? ["caller"] : listAll(episode.cast), ["crash"]),
+    write: (episode) => {
+      const all = listAll(episode.cast);
+      const first = cutPowerAtDisk(episode, episode.chance(0.5) ? ["caller"] : all, ["crash"]);
+      if (episode.chance(0.7)) episode.bounce(all, episode.whenServed(first.stop, episode.pick(5, 12)), ["crash"]);
+    },
   },
   {
     // A kill leaves writes that the next process reads, although they are not durable.

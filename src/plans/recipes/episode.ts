@@ -14,6 +14,7 @@ import { formatMs, listLinks, MS, nameNodes, SECOND, type Draw } from "../draw.t
 import { REFUSED, type FaultRef } from "../fault-list.ts";
 import { pick, shuffle } from "../pick.ts";
 import { drawClockBack } from "../storm/climate.ts";
+import { drawStep } from "../storm/moments.ts";
 import { drawSpread } from "../storm/scale.ts";
 import type { Cast } from "./cast.ts";
 
@@ -55,6 +56,10 @@ export interface Absence extends FaultRef {
   readonly nodes: readonly string[];
   /** Its longest duration. */
   readonly length: Micros;
+  /** No served write ends it before this time; 0 if it waits for no reaction. */
+  readonly wait: Micros;
+  /** The rest of the clients during that time. */
+  readonly lull: FaultRef;
 }
 
 const KINDS: Partial<Record<Way, string>> = {
@@ -72,6 +77,8 @@ const CLIENT_DELAY: Micros = 3 * SECOND;
 const LULL_MIN: Micros = 2 * SECOND;
 /** The share of the victims that stay alive whose clock goes back meanwhile. */
 const CLOCK_BACK = 0.5;
+/** The share of the victims that leave at a step, if a climate has already waited for the recovery from the episode before. */
+const AT_STEP = 0.7;
 
 export interface EpisodeOptions {
   readonly cast: Cast;
@@ -96,6 +103,7 @@ export class Episode {
   readonly failover: Micros;
   readonly slowest: Micros;
   readonly ids: string[] = [];
+  readonly absences: Absence[] = [];
   /** The fault after which the next episode begins. */
   last: FaultRef | undefined;
   /** False once a fault was refused without which the recipe is not itself. */
@@ -259,8 +267,19 @@ export class Episode {
     };
   }
 
+  /**
+   * The start of an episode that takes this node away. Just after an acknowledgement it may have no work under way, so it often leaves at
+   * one of its own steps.
+   */
+  startFor(node: string): Fields {
+    const { survey, members } = this.cast;
+    const isAimed = this.#options.origin.isServed && members.includes(node) && this.chance(AT_STEP);
+    const step = isAimed ? drawStep(this.random, { survey, node }) : undefined;
+    return step === undefined ? this.start : this.atPattern(step);
+  }
+
   /** Starts once the system has served a write after that moment. */
-  whenServed(since: string, nth = this.pick(1, 2, 5)): Fields {
+  whenServed(since: string, nth: number = this.pick(1, 2, 5)): Fields {
     return { since, at: { after: "served", nth, within: formatMs(this.slowest + CLIENT_DELAY) } };
   }
 
@@ -270,15 +289,23 @@ export class Episode {
     const { wait, length, end } = this.#drawEnd(depth);
     const ref = this.next({ ...this.#describe(nodes, way, names), ...start, ...end });
     const during = { since: ref.start, until: ref.stop };
+    const rest = (from: Micros, to: Micros): FaultRef =>
+      this.#options.mayRest && to - from > LULL_MIN
+        ? this.ride({ kind: "lull", ...during, at: formatMs(from), for: formatMs(to - from) })
+        : REFUSED;
+    const lull = rest(Math.min(this.failover / 2, SECOND), wait);
     // The clients try for a while after the first reaction. If none is served, they rest until the slowest timeout has run out.
-    const later = depth === "served" ? [[wait + this.failover / 2 + CLIENT_DELAY, length - CLIENT_DELAY]] : [];
-    for (const [from = 0, to = 0] of this.#options.mayRest
-      ? [[Math.min(this.failover / 2, SECOND), wait], ...later]
-      : [])
-      if (to - from > LULL_MIN) this.ride({ kind: "lull", ...during, at: formatMs(from), for: formatMs(to - from) });
+    if (depth === "served") rest(wait + this.failover / 2 + CLIENT_DELAY, length - CLIENT_DELAY);
     if (wait > 0 && !["stop", "kill", "crash"].includes(way) && this.chance(CLOCK_BACK))
       this.ride({ ...drawClockBack(this.random, this.#draw.scale), ...nameNodes(names ?? [ref.node]), ...during });
-    return { ...ref, way, names, nodes: names ?? [ref.node], length };
+    const absence = { ...ref, way, names, nodes: names ?? [ref.node], length, wait, lull };
+    if (ref.isKept) this.absences.push(absence);
+    return absence;
+  }
+
+  /** Ends the rest of the clients at a further fault, after which the system may react sooner than its timeouts say. */
+  wakeClients({ lull }: Absence, fault: FaultRef): void {
+    if (lull.isKept && fault.isKept) this.#draw.list.setEnd(lull.id, fault.start);
   }
 
   /** A restart that is too quick for any reaction. @param start  With `until`, for one that must not come after that moment. */

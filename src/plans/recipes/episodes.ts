@@ -8,11 +8,12 @@ import { canEndLoad } from "../../survey/load-end.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatMs, MS, SECOND, type Draw, type Drawn, type Played, type Subject } from "../draw.ts";
 import { FaultList, type FaultRef } from "../fault-list.ts";
-import { buildDeck, cycle, shuffle } from "../pick.ts";
+import { buildDeck, cycle, pick, shuffle } from "../pick.ts";
 import { addClimate } from "../storm/climate.ts";
 import { BUILT_IN_SCALE, drawSpread } from "../storm/scale.ts";
 import { ABSENCE_RECIPES, POWER_LOSS_OF_ALL } from "./absences.ts";
 import { Cast } from "./cast.ts";
+import { complicate } from "./complications.ts";
 import { CORRUPTION_RECIPES, DISK_RECIPES } from "./disks.ts";
 import { Episode, type EpisodeOptions, type Recipe } from "./episode.ts";
 import { LOG_RECIPES } from "./logs.ts";
@@ -28,8 +29,14 @@ export const CLUSTER_RECIPES: readonly Recipe[] = [
   ...DISK_RECIPES.slice(1),
 ];
 
-/** Each start of a real program can cost as much as many seconds of its work. */
-const HAND = { usual: 5, ofCommands: 4 };
+/**
+ * The recipes in one hand, and the chances of a complication, of which each storm draws one. Each start of a real program can cost as much
+ * as many seconds of its work.
+ */
+const HANDS = {
+  usual: { size: 5, chances: [0, 0.25, 0.25, 0.5] },
+  ofCommands: { size: 4, chances: [0, 0, 0, 0.25] },
+};
 /** A recipe fits if the scenario permits all its faults in one of so many draws. */
 const FITTING_DRAWS = 6;
 /** The longest wait for a served write. The rule of recovery judges after 30 s, at the next failure of a client. */
@@ -41,6 +48,8 @@ const MAJORITY_BOUND: Micros = 60 * SECOND;
 
 const CHANCES_PPM = {
   climate: 700_000,
+  /** It ends with the first absence. A climate may keep clients from the writes that would show the damage. */
+  briefClimate: 500_000,
   /** The clients never rest, and go on for long. An early end would hide late timers. */
   thorough: 200_000,
   lastPowerLoss: 300_000,
@@ -59,6 +68,10 @@ function findCast({ template, survey, permit }: Subject): Cast | undefined {
   return survey?.cluster && new Cast(template.scenario, { ...survey, cluster: survey.cluster }, permit);
 }
 
+function findHand({ template: { scenario } }: Subject): (typeof HANDS)["usual"] {
+  return scenario.nodes.some(({ command }) => command !== undefined) ? HANDS.ofCommands : HANDS.usual;
+}
+
 export function listHands(subject: Subject): Hands {
   return hands.getOrInsertComputed(subject, () => {
     const cast = findCast(subject);
@@ -69,8 +82,7 @@ export function listHands(subject: Subject): Hands {
         recipe.fits?.(cast) !== false &&
         canWrite(subject, cast, recipe),
     );
-    const size =
-      HAND[subject.template.scenario.nodes.some(({ command }) => command !== undefined) ? "ofCommands" : "usual"];
+    const { size } = findHand(subject);
     const all: Recipe[][] = [];
     for (const recipe of buildDeck(recipes, ({ weight = 1 }) => weight)) {
       const open = all.findLast(([first]) => first?.repeats === undefined);
@@ -122,7 +134,8 @@ export function drawEpisodes(draw: Draw): Drawn {
   const [first] = hand as [Recipe];
   const style = rng.open("episodes/style");
   const isThorough = turn >= all.length && style.chance(CHANCES_PPM.thorough);
-  const composer = new Composer(draw, cast, !isThorough);
+  const chance = first.repeats === undefined ? pick(rng.open("episodes/complications"), findHand(subject).chances) : 0;
+  const composer = new Composer(draw, cast, { mayRest: !isThorough, chance });
   const recipes = first.repeats === undefined ? [...hand] : Array<Recipe>(first.repeats(cast)).fill(first);
   const mayLosePower = first.repeats === undefined && listHands(subject).recipes.includes(POWER_LOSS_OF_ALL);
   const ordered = turn < all.length ? recipes : shuffle(style, recipes);
@@ -180,8 +193,11 @@ class Composer {
   readonly #draw: Draw;
   readonly #cast: Cast;
   readonly #mayRest: boolean;
+  /** That of each complication. */
+  readonly #chance: number;
 
-  constructor(draw: Draw, cast: Cast, mayRest: boolean) {
+  constructor(draw: Draw, cast: Cast, { mayRest, chance }: { readonly mayRest: boolean; readonly chance: number }) {
+    this.#chance = chance;
     this.#draw = draw;
     this.#cast = cast;
     this.#mayRest = mayRest && draw.isOpen;
@@ -200,13 +216,26 @@ class Composer {
         list.latestEnd <= to &&
         (episode.isWhole || list.budget?.quorum === undefined)
       ) {
-        this.played.push({ name: recipe.name, ids: episode.ids });
-        this.last = episode.last;
-        for (const { id } of climate) list.setEnd(id, episode.last.stop);
+        const { ids, last } = this.#complicate(episode, episode.last);
+        this.played.push({ name: recipe.name, ids });
+        this.last = last;
+        const end = random.chance(CHANCES_PPM.briefClimate) ? episode.absences[0]?.stop : undefined;
+        for (const { id } of climate) list.setEnd(id, end ?? last.stop);
         return;
       }
       list.truncate(length);
     }
+  }
+
+  /** @returns the faults of the episode, which stays as it is if the load has no room for more. */
+  #complicate(episode: Episode, last: FaultRef): { readonly ids: readonly string[]; readonly last: FaultRef } {
+    const { list, to = Infinity } = this.#draw;
+    const plain = { ids: [...episode.ids], last };
+    const { length } = list.faults;
+    complicate(episode, this.#chance);
+    if (list.latestEnd <= to) return { ids: episode.ids, last: episode.last ?? last };
+    list.truncate(length);
+    return plain;
   }
 
   /** A member that never recovers goes unnoticed while the others are a majority. Further writes might repair it, so it only gets time. */
@@ -234,7 +263,9 @@ class Composer {
     // Damage must be read before the next episode lets it be overwritten. A member without files must first fetch its data.
     const rest =
       Math.max(calm, permit.forgetful.length > 0 ? scale.slowest + MS : 0) + drawSpread(random, 100 * MS, 700 * MS);
-    const delay = since === undefined ? from + Math.min(rest, SECOND, room / 8) : rest;
+    // Only a calm in which heartbeats repeat shows which later steps are unusual.
+    const opening = isOpen ? scale.quickest : Math.min(rest, SECOND, room / 8);
+    const delay = since === undefined ? from + opening : rest;
     const within = isOpen ? RECOVERY_WAIT + SECOND : Math.min(2 * scale.quickest, room / 8);
     const served = { after: "served", nth: random.integer(2, 10), since: formatMs(delay), within: formatMs(within) };
     const at = survey?.servedAt === undefined ? formatMs(delay + (since === undefined ? 0 : scale.quickest)) : served;

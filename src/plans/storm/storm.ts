@@ -22,7 +22,7 @@ import type { MarkedPoint, Survey } from "../../survey/survey.ts";
 import { formatDuration } from "../../text/units.ts";
 import type { Micros } from "../../trace/record.ts";
 import { countVoters, minorityBudget } from "../budget.ts";
-import { MS, SECOND, type Draw, type Drawn } from "../draw.ts";
+import { formatMs, MS, SECOND, type Draw, type Drawn } from "../draw.ts";
 import { drawing } from "../generated-kinds.ts";
 import { incidentArbitrary } from "../incidents.ts";
 import { pick } from "../pick.ts";
@@ -48,6 +48,8 @@ const CHANCES_PPM = {
   long: 150_000,
   /** A calm follows a fault, in which the system can make progress. */
   calm: 100_000,
+  /** The climate leaves out the last third, since it may keep clients from the writes that would show the damage. */
+  briefClimate: 500_000,
   /** The clock of a node goes back while it is cut off. */
   clockBack: 250_000,
   /** A kill, a power loss or a pause waits for one of the fault points that are on. */
@@ -125,7 +127,8 @@ class DenseStorm {
     const to = Math.max(from + MS, Math.floor((draw.to ?? from + findStormLength(pace)) / MS) * MS);
     const kinds = this.#drawKinds();
     const { count, incidents: { min = 0, max = 0 } = {} } = this.#scenario.plan ?? {};
-    const times = { at: formatDuration(from), until: formatDuration(to) };
+    const isBrief = this.#survey !== undefined && draw.rng.open("storm/climate-end").chance(CHANCES_PPM.briefClimate);
+    const times = { at: formatDuration(from), until: formatMs(isBrief ? from + (2 * (to - from)) / 3 : to) };
     addClimate({ ...draw, survey: this.#survey }, { random: draw.rng.open("storm/climate"), pace, times });
     if (kinds.length > 0 && count === undefined) this.#fill(kinds, [from, to]);
     else if (kinds.length > 0 && count !== undefined) {

@@ -139,7 +139,15 @@ export class Victims {
     };
     const others = memberIds.filter((id) => id !== node);
     if (others.length === 0) return { shape: "isolate", node };
-    const other = pick(random, others);
+    // A coordinator is one node among many, and has most of the traffic.
+    const groups = this.#scenario.nodeList.groups.map(({ ids }) => ids.filter((id) => others.includes(id)));
+    const other = pick(
+      random,
+      pick(
+        random,
+        groups.filter(({ length }) => length > 0),
+      ),
+    );
     return pick<Effect>(random, [
       split([node]),
       split([node]),

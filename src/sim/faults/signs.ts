@@ -20,11 +20,15 @@ export type WatchWrites = (listener: (write: ServedWrite) => void) => void;
 /** Interval at which a waiting fault looks for the leader, and for the nodes of its other roles. */
 export const ROLE_POLL: Micros = 10_000;
 
-/** Knows the kinds of step that each group makes while it works, up to the first fault. Any other kind is *unusual*. */
+/**
+ * Knows the kinds of step that each group repeats while it works, up to the first fault. Any other kind is *unusual*. One made only once is
+ * likely a late part of the start-up, such as the joining of a backup.
+ */
 export class UsualSteps {
   readonly #cluster: SimWorld;
   readonly #names: NodeNames;
-  readonly #lastTimes = new Map<string, Micros>();
+  /** The times of the last two steps of each kind. */
+  readonly #lastTimes = new Map<string, readonly [before: Micros, last: Micros]>();
   /** The steps of the start-up, such as the first election, are not usual. */
   #workingAt: Micros = 0;
   #hasServed = false;
@@ -45,7 +49,9 @@ export class UsualSteps {
   }
 
   learn(step: Step): void {
-    if (this.#isLearning) this.#lastTimes.set(this.#nameKind(step), this.#cluster.kernel.now);
+    if (!this.#isLearning) return;
+    const kind = this.#nameKind(step);
+    this.#lastTimes.set(kind, [this.#lastTimes.get(kind)?.[1] ?? -1, this.#cluster.kernel.now]);
   }
 
   stopLearning(): void {
@@ -58,7 +64,7 @@ export class UsualSteps {
     return (step) => {
       if (step.type === "print" || step.type === "point" || step.request?.isHandshake === true) return false;
       const kind = this.#nameKind(step);
-      if ((this.#lastTimes.get(kind) ?? -1) >= this.#workingAt || seen.has(kind)) return false;
+      if ((this.#lastTimes.get(kind)?.[0] ?? -1) >= this.#workingAt || seen.has(kind)) return false;
       seen.add(kind);
       return this.#cluster.node(step.from).role === "node";
     };
