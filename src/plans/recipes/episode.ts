@@ -273,7 +273,9 @@ export class Episode {
    */
   startFor(node: string): Fields {
     const { survey, members } = this.cast;
-    const isAimed = this.#options.origin.isServed && members.includes(node) && this.chance(AT_STEP);
+    // A load with a fixed end has no room for the wait.
+    const mayWait = this.#options.origin.isServed && this.#draw.to === undefined;
+    const isAimed = mayWait && members.includes(node) && this.chance(AT_STEP);
     const step = isAimed ? drawStep(this.random, { survey, node }) : undefined;
     return step === undefined ? this.start : this.atPattern(step);
   }
