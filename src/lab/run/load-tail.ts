@@ -18,6 +18,7 @@ export function endLoadAfterFaults(scenario: Scenario): RunHooks {
       /** The last start or end of a fault, and the first acknowledged write that began after it. */
       let changedAt: Micros = 0;
       let servedAt: Micros | undefined;
+      let lastServedAt: Micros = 0;
       load.connect(steering);
       const onFault = (record: TraceRecord): void => {
         if (record.kind !== "fault" || record.phase === "touch") return;
@@ -28,12 +29,15 @@ export function endLoadAfterFaults(scenario: Scenario): RunHooks {
       };
       cluster.trace.listen({ triggers: ["fault"], on: onFault });
       watchServedWrites(scenario, cluster.trace, ({ beganAt }) => {
-        if (beganAt >= changedAt) servedAt ??= cluster.kernel.now;
+        if (beganAt < changedAt) return;
+        lastServedAt = cluster.kernel.now;
+        servedAt ??= lastServedAt;
       });
       const poll = (): void => {
         const { now } = cluster.kernel;
         if (faults.areStopped()) return;
-        const isStuck = servedAt === undefined && now >= changedAt + most;
+        // One write may slip through before the trouble begins.
+        const isStuck = now >= Math.max(changedAt, lastServedAt) + most;
         // A further fault might cure a system that is stuck, and so hide that.
         if (isStuck && active.size === 0 && changedAt > 0) faults.stopAll();
         if (faults.areOver() && (isStuck || servedAt !== undefined))

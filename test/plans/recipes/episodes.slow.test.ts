@@ -304,11 +304,16 @@ describe("recovery", () => {
   });
 
   it.each([
-    ["no finding", "", "holds"],
-    ["a finding if the scenario lists the rule", "checks: [majority-serves]", "violated"],
-  ])("makes a backlog that ends just after the bound %s", async (_, rest, outcome) => {
-    const [trial] = await listTrials(cluster("MODE: refuses, BUSY_UNTIL_MS: 37500", { rest }), [1]);
-    expect(trial!.result.verdicts.some(({ violation }) => violation) ? "violated" : "holds").toBe(outcome);
+    ["no finding", "", []],
+    ["a finding if the scenario lists the rule", "checks: [majority-serves]", ["majority-serves"]],
+  ])("makes a backlog that ends just after the bound %s", async (_, rest, broken) => {
+    const recipes = await openRecipes(await load(cluster("MODE: refuses, BUSY_MS: 32000", { rest })));
+    const { result } = await recipes.play("cut off the leader", { runs: 3 });
+    const violated = result.verdicts.filter(({ violation }) => violation);
+    expect(
+      violated.map(({ checker }) => checker),
+      violated[0]?.violation?.message,
+    ).toEqual(broken);
   });
 
   describe("of a cluster that a cut leaves stuck", () => {

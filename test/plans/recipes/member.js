@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { isMajority, openLog, openUdp, peers, Refusal, self, serve } from "./kit.js";
 
-const { MODE = "anybody", BUG, FILES, REJOIN_MS, BUSY_UNTIL_MS = 0, BOOT_MS = 0, FOUNDER } = process.env;
+const { MODE = "anybody", BUG, FILES, REJOIN_MS, BUSY_MS = 0, BOOT_MS = 0, FOUNDER } = process.env;
 const SILENCE_MS = 700;
 const lastContact = new Map(peers.map((peer) => [peer, performance.now()]));
 const calls = new Map();
@@ -10,8 +10,8 @@ const givenUp = new Set();
 /** With REJOIN_MS, a member that has missed a majority takes no part until it has heard all peers for that long, as in Galera. */
 let rejoinsAt = 0;
 const isOut = () => performance.now() < rejoinsAt;
-/** With BUSY_UNTIL_MS, n1 returns from a cut with a backlog, which lasts until then. */
-let hasBacklog = false;
+/** With BUSY_MS, n1 returns from its first cut with a backlog, which lasts that long. */
+let busyUntil = 0;
 if (FILES === "yes") openLog();
 
 /** The first member that is alive. */
@@ -21,7 +21,8 @@ function findLeader() {
 }
 
 const send = openUdp(({ type, from, id }) => {
-  hasBacklog ||= self === "n1" && performance.now() - lastContact.get(from) > 2 * SILENCE_MS;
+  const hasReturned = self === "n1" && performance.now() - lastContact.get(from) > 2 * SILENCE_MS;
+  if (hasReturned) busyUntil ||= performance.now() + Number(BUSY_MS);
   lastContact.set(from, performance.now());
   if (type === "ask" && !isOut()) send(from, { type: "answer", id });
   if (type === "answer") calls.get(id)?.(from);
@@ -59,7 +60,7 @@ serve({
   ask: askMajority,
   generate() {
     if (self !== FOUNDER && performance.now() < Number(BOOT_MS)) throw new Refusal("still starting");
-    if (hasBacklog && performance.now() < Number(BUSY_UNTIL_MS)) throw new Error("busy");
+    if (performance.now() < busyUntil) throw new Error("busy");
     if (isOut()) throw new Error("not rejoined");
     if (MODE === "refuses" && findLeader() !== self) throw new Refusal("not the leader");
     if (MODE !== "hub" || findLeader() === self) return askMajority();
