@@ -107,6 +107,7 @@ function score(mistake) {
     fails: outcome === "fails",
     outcome,
     hasFunction: inFunction.length > 0,
+    isWrong: named.length > 0 && inFunction.length === 0,
     hasLine: inFunction.some(({ line }) => lines.first <= line && line <= lines.last),
     chance: Math.min(1, PLACES_MAX / functionCount),
     seconds,
@@ -131,7 +132,9 @@ function scoreMistakes() {
   });
   const sum = (field) => scores.reduce((total, row) => total + Number(row[field]), 0);
   console.log(`\n${sum("fails")} of ${scores.length} mistakes fail. The others count as misses.`);
-  console.log(`Right function: ${sum("hasFunction")}. Right line: ${sum("hasLine")}.`);
+  console.log(
+    `Right function: ${sum("hasFunction")}. Right line: ${sum("hasLine")}. Only wrong functions: ${sum("isWrong")}.`,
+  );
   console.log(`Three random functions: ${sum("chance").toFixed(1)}. CPU time: ${sum("seconds").toFixed(0)} s.`);
 }
 

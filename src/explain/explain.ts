@@ -149,8 +149,7 @@ function diagnose(run: ExplainedLog): Diagnosed | undefined {
   const verdict = findMainVerdict(run.result);
   const violation = verdict?.violation;
   if (verdict === undefined || violation === undefined) return undefined;
-  const whole = gatherEvidence(run, violation, findDamage(verdict, violation, run));
-  const evidence = { ...whole, hits: whole.hits.filter(({ fault }) => fault.isNeeded !== false) };
+  const evidence = gatherEvidence(run, violation, findDamage(verdict, violation, run));
   const diagnosis = verdict.isAboutComponents === true ? diagnoseNamedSteps(evidence) : chooseDiagnosis(evidence);
   if (diagnosis === undefined) return undefined;
   const { requests } = diagnosis;

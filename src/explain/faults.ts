@@ -25,10 +25,12 @@ export interface FaultHit {
 /** A run with more faults was not shrunk, and its early faults say little. */
 const HITS_MAX = 12;
 
-/** The last faults that acted before a moment. */
+/** The last faults that acted before a moment, apart from those that the failure does not need. */
 export function listHits(run: { result: RunResult; log: RequestLog; origins: Origins }, until: Micros): FaultHit[] {
   const { result, log, origins } = run;
-  const acted = result.faults.filter(({ touched, startedAt }) => touched > 0 && startedAt >= 0 && startedAt <= until);
+  const acted = result.faults.filter(
+    ({ touched, startedAt, isNeeded }) => touched > 0 && isNeeded !== false && startedAt >= 0 && startedAt <= until,
+  );
   return acted.slice(-HITS_MAX).map((fault) => {
     const origin = origins.faults.find((one) => one.fault === fault.id);
     const request = log.requests[origin?.task ?? -1];

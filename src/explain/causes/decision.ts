@@ -5,7 +5,7 @@ import type { Micros } from "../../trace/record.ts";
 import { Holds, type Step } from "../../trace/steps.ts";
 import type { VariableChange, VariableLog } from "../../trace/variables.ts";
 import type { StepReader } from "./step-reader.ts";
-import type { Operation } from "./subject.ts";
+import type { Operation, Subject } from "./subject.ts";
 import { isOfLeadership } from "./takeovers.ts";
 
 /** Earlier gaps that make a rhythm. */
@@ -21,9 +21,10 @@ const VARIABLES_MAX = 2;
 export function findOutdated(
   reader: StepReader,
   operation: Operation,
-  { faultStarts, variables }: { readonly faultStarts: readonly Micros[]; readonly variables: VariableLog | undefined },
+  { faultStarts, write, variables }: Subject & { readonly variables: VariableLog | undefined },
 ): CodeFact[] {
-  const steps = reader.listOperation(operation).filter(({ life }) => life.node === operation.answer.node);
+  const deciders = reader.listDeciders(operation);
+  const steps = reader.listOperation(operation).filter(({ life }) => deciders.includes(life.node));
   const tests = steps.filter(({ kind }) => kind === "test");
   // The condition around a read, or else the next one of its function.
   const findTest = ({ index, call, cause }: Step): Step | undefined =>
@@ -36,12 +37,17 @@ export function findOutdated(
       (read.set.holds & (Holds.lost | Holds.shown | Holds.key)) === 0 &&
       findTest(read) !== undefined,
   );
-  const isOvertaken = ({ set, life, time }: Step): boolean => {
+  const isOvertaken = ({ set, life, time, value }: Step): boolean => {
     const path = (set && reader.log.showPath(set)) ?? "";
-    const since = faultStarts.find((start) => start >= (set?.time ?? Infinity)) ?? Infinity;
+    const since = set?.time ?? Infinity;
+    // It was set before a fault began, or before the write that the answer misses.
+    if (since > Math.max(...faultStarts, write?.answer.time ?? 0)) return false;
     const isLater = (change: VariableChange): boolean =>
       change.node !== life.node && change.time > since && change.time < time;
-    return isOfLeadership(path) && variables?.paths[path]?.some(isLater) === true;
+    // A node that only steps down, or catches up with a term, has overtaken nobody.
+    const isAhead = ({ value: other }: VariableChange): boolean =>
+      typeof other === "number" ? other !== Number(value) : !/^(false|follower|backup)$/i.test(String(other));
+    return isOfLeadership(path) && variables?.paths[path]?.filter(isLater).some(isAhead) === true;
   };
   const read =
     old.findLast(isOvertaken) ??

@@ -10,16 +10,19 @@
 // Nothing is rated. If no question has an answer, there is no fact.
 import { formatSeconds } from "../../text/units.ts";
 import type { CodeFact } from "../../trace/origins.ts";
+import type { Micros } from "../../trace/record.ts";
 import type { Step, StepLog } from "../../trace/steps.ts";
 import type { VariableLog } from "../../trace/variables.ts";
 import { findCount, findLastChange, findOutdated, listLastWrites } from "./decision.ts";
 import { listSilences } from "./silences.ts";
 import { StepReader } from "./step-reader.ts";
-import type { Subject } from "./subject.ts";
+import type { Operation, Subject } from "./subject.ts";
 import { listTakeovers } from "./takeovers.ts";
 import { Trail } from "./trail.ts";
 
 export { findSubject } from "./subject.ts";
+
+const TAKEOVERS_MAX = 2;
 
 /** The most telling first. */
 export function listFacts(subject: Subject, log: StepLog, variables?: VariableLog): CodeFact[] {
@@ -29,12 +32,12 @@ export function listFacts(subject: Subject, log: StepLog, variables?: VariableLo
     return [{ time, record, node: life.node, text }];
   }
   const reader = new StepReader(log);
-  const { wrong, write, violation, faultStarts } = subject;
+  const { wrong, write, violation } = subject;
   const [answer] = wrong;
   if (answer === undefined) return listSilences(reader, subject);
   const takeovers = variables === undefined ? [] : listChanges(reader, subject, variables);
   const outdated =
-    wrong.map((own) => findOutdated(reader, own, { faultStarts, variables })).find(({ length }) => length > 0) ?? [];
+    wrong.map((own) => findOutdated(reader, own, { ...subject, variables })).find(({ length }) => length > 0) ?? [];
   if (write !== undefined) {
     const { ends, ways, minority } = new Trail(reader, subject, answer).follow();
     const count = minority === undefined ? [] : findCount(reader, write, minority);
@@ -53,12 +56,16 @@ export function listFacts(subject: Subject, log: StepLog, variables?: VariableLo
 }
 
 /** The takeovers behind the wrong answers, and behind the write if another node has acknowledged it. */
-function listChanges(reader: StepReader, { wrong, write, faultAt }: Subject, variables: VariableLog): CodeFact[] {
-  const since = Math.max(faultAt, write?.answer.time ?? 0);
+function listChanges(
+  reader: StepReader,
+  { wrong, write, faultStarts: [faultAt = 0] }: Subject,
+  variables: VariableLog,
+): CodeFact[] {
+  const find = (operation: Operation, since: Micros, end: "first" | "last"): CodeFact[] =>
+    reader.listDeciders(operation).flatMap((node) => listTakeovers(reader, operation, { node, variables, since, end }));
   const ofAnswers = wrong.flatMap((own) =>
-    listTakeovers(reader, own, { variables, since, end: write ? "first" : "last" }),
+    find(own, Math.max(faultAt, write?.answer.time ?? 0), write ? "first" : "last"),
   );
-  const ofWrite =
-    write && ofAnswers.length === 0 ? listTakeovers(reader, write, { variables, since: faultAt, end: "last" }) : [];
-  return [...new Map([...ofAnswers, ...ofWrite].map((fact) => [`${fact.node} ${fact.time}`, fact])).values()];
+  const facts = write && ofAnswers.length === 0 ? find(write, faultAt, "last") : ofAnswers;
+  return [...new Map(facts.map((fact) => [`${fact.node} ${fact.time}`, fact])).values()].slice(-TAKEOVERS_MAX);
 }

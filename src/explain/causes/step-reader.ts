@@ -1,6 +1,6 @@
 // Questions to the log of steps that all kinds of facts ask, and the words for a step.
 import type { CodeFact } from "../../trace/origins.ts";
-import type { Step, StepCall, StepLog } from "../../trace/steps.ts";
+import { Holds, type Step, type StepCall, type StepLog } from "../../trace/steps.ts";
 import type { Operation } from "./subject.ts";
 
 const VALUES_MAX = 3;
@@ -26,6 +26,13 @@ export class StepReader {
     return this.log.steps.filter(
       ({ record, cause, call }) => record >= since && record <= answer.id && (chain.has(cause) || isOwn(call)),
     );
+  }
+
+  /** The node that sent an answer, and the one that read the entry for it, as behind a router. */
+  listDeciders(operation: Operation): string[] {
+    const isOfEntry = ({ set, holds }: Step): boolean => set?.path !== undefined && (holds & Holds.key) !== 0;
+    const { node } = operation.answer;
+    return [...new Set([node, this.listOperation(operation).findLast(isOfEntry)?.life.node ?? node])];
   }
 
   /** The steps that a condition has made to find its result. */

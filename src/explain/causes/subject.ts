@@ -58,7 +58,7 @@ export function findSubject({
   const [write] = find(acknowledged);
   const operations = [...wrong, ...(write ? [write] : [])];
   const starts = result.faults.flatMap(({ touched, startedAt, isNeeded }) =>
-    touched > 0 && startedAt > 0 && isNeeded !== false ? startedAt : [],
+    touched > 0 && isNeeded !== false ? startedAt : [],
   );
   return {
     trace,

@@ -24,27 +24,30 @@ export function isOfLeadership(path: string): boolean {
   return [ROLE, TERM, /\b(leases?|leads)\b/].some((pattern) => pattern.test(nameField(path)));
 }
 
-/** `is leader` for `nodes>3.isLeader`. */
+/** `is leader` for `nodes>3.isLeader`. The number of a configuration is its epoch. */
 function nameField(path: string): string {
-  const field = path.replace(/>[^.]*/g, "").replace(/^.*\./, "");
+  const field = path
+    .replace(/>[^.]*/g, "")
+    .replace(/(view|config|map|table)\.(num|number|version)$/i, ".epoch")
+    .replace(/^.*\./, "");
   return field.replace(/([a-z])(?=[A-Z])|_/g, "$1 ").toLowerCase();
 }
 
-/**
- * The step in which the node of an answer came to lead. If it has no variable for that, the changes of its term.
- *
- * @param options.end  Whether the first or the last of them counts. The first after a write is the one that loses it.
- */
+interface TakeoverOptions {
+  readonly node: string;
+  readonly variables: VariableLog;
+  readonly since: Micros;
+  /** Whether the first or the last one counts. The first after a write is the one that loses it. */
+  readonly end: "first" | "last";
+}
+
+/** The step in which a node came to lead. If it has no variable for that, the changes of its term or of an owner. */
 export function listTakeovers(
   reader: StepReader,
   operation: Operation,
-  {
-    variables,
-    since,
-    end,
-  }: { readonly variables: VariableLog; readonly since: Micros; readonly end: "first" | "last" },
+  { node, variables, since, end }: TakeoverOptions,
 ): CodeFact[] {
-  const { node, time } = operation.answer;
+  const { time } = operation.answer;
   const reads = reader.listOperation(operation).filter(({ life, set }) => life.node === node && set !== undefined);
   const read = [...new Set(reads.flatMap(({ set }) => (set && reader.log.showPath(set)) ?? []))];
   const isRead = (path: string): boolean => read.some((own) => path === own || path.startsWith(`${own}.`));
@@ -63,9 +66,8 @@ export function listTakeovers(
     ROLE.test(nameField(path)) &&
     (value === true || (typeof value === "string" && (value.split(":")[0] === node || ROLE.test(value.toLowerCase()))));
   const promotions = events.filter((event) => event.some(isPromotion));
-  const ofTerms = events.filter((event) => event.some(({ path }) => TERM.test(nameField(path))));
   // A node that returns often gets one term in which it joins, and another in which it takes over.
-  const [told, count] = promotions.length > 0 ? [promotions, 1] : [ofTerms, 2];
+  const [told, count] = promotions.length > 0 ? [promotions, 1] : [events, 2];
   return (end === "first" ? told.slice(0, count) : told.slice(-1)).map((event) => {
     const shown = event.toSorted((a, b) => Number(isPromotion(b)) - Number(isPromotion(a))).slice(0, VARIABLES_MAX);
     const [first] = shown as [Change];

@@ -118,7 +118,7 @@ function findContestedWrite(others: readonly Served[], { operation: culprit }: S
   return changes.findLast(isUnseen) ?? changes.at(-1);
 }
 
-export function markOperation({ operation, service }: Served, { isBad = false } = {}): OperationMark {
+function markOperation({ operation, service }: Served, { isBad = false } = {}): OperationMark {
   const { node, from, to } = service;
   const own = operation.outcome !== "ok" ? "unknown" : isReadOperation(operation) ? "read" : "write";
   const end = { ok: own === "write" && !isBad ? " ✓" : "", fail: ", failed", info: ", no ack" }[operation.outcome];

@@ -165,7 +165,7 @@ export class ClusterRun {
 
   /** True for a node that runs a Node.js file of the project. */
   isOwnCode(node: string): boolean {
-    return Object.hasOwn(this.result.files ?? {}, this.#find(node)?.program ?? "");
+    return Object.hasOwn(this.result.files ?? {}, this.result.nodes.find(({ id }) => id === node)?.program ?? "");
   }
 
   /** The place of a time among the records: after all those that are not later. */
@@ -268,10 +268,6 @@ export class ClusterRun {
   /** True if {@link listTransfers} reads all records between these. */
   canScan(first: RecordId, last: RecordId): boolean {
     return last - first < SCAN_MAX;
-  }
-
-  #find(node: string): RunResult["nodes"][number] | undefined {
-    return this.result.nodes.find(({ id }) => id === node);
   }
 }
 

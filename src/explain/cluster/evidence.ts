@@ -49,18 +49,9 @@ function ground<One extends Claim>(claim: One, own: Grounds, { trace }: ClusterR
   return { ...claim, evidence: { kind, records } };
 }
 
+/** The picture draws an inferred message without colour. */
 function isRed(mark: Mark): boolean {
-  switch (mark.type) {
-    case "conflict":
-      return true;
-    case "operation":
-      return mark.tone === "bad";
-    case "event":
-      return mark.isBad === true;
-    case "writes":
-      return mark.isLost;
-    default:
-      // The picture draws an inferred message without colour.
-      return false;
-  }
+  if (mark.type === "operation") return mark.tone === "bad";
+  if (mark.type === "event") return mark.isBad === true;
+  return mark.type === "writes" ? mark.isLost : mark.type === "conflict";
 }

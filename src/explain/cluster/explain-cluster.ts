@@ -59,11 +59,11 @@ import { groundBand, groundStep } from "./evidence.ts";
 import { choosePrintedLines, listLastLines } from "./printed-lines.ts";
 import { describeRepeatedWrite } from "./repeated-write.ts";
 import { describeUnreadable } from "./unreadable.ts";
-import { findBrokenRound, findRepeatedCall, type Exchange } from "./broken-exchanges.ts";
+import { findBrokenRound, findRepeatedCall } from "./broken-exchanges.ts";
 import { describeDiscard, describeFault, listActedFaults } from "./fault-steps.ts";
 import { isClusterFailure } from "./is-cluster.ts";
 import { describeNamedRecords, listNamedOperations } from "./named-records.ts";
-import { describeInterrupted, describeLastAnswer, describeRiskyWrites } from "./risky-writes.ts";
+import { describeLastAnswer, describeRiskyWrites } from "./risky-writes.ts";
 import { listClockLines } from "./clock-lines.ts";
 import {
   describeSuccession,
@@ -251,9 +251,15 @@ function createCore(verdict: Verdict, run: ClusterRun): ClusterCore {
     const period = { from: findLastGoodRead(anomaly, run), to: noticed };
     const isTooLarge = anomaly.kind !== "lost-write" && anomaly.kind !== "stale-read";
     const exchange = findBrokenRound(run, period) ?? (isTooLarge ? findRepeatedCall(run, { period }) : undefined);
-    const interrupted = describeInterrupted(run, { until: noticed, cited: anomaly.operations });
     // The write that a sum cites is only an example, so its way says nothing about the cause.
-    return addExchange(addSuspects({ ...core, contest: undefined }, interrupted), exchange);
+    const told = { ...core, contest: undefined };
+    const { steps = [], code = [] } = exchange ?? {};
+    return {
+      ...told,
+      steps: [...steps, ...told.steps],
+      code: [...code, ...told.code],
+      interrupted: exchange?.interrupted,
+    };
   }
   const operations = listNamedOperations(violation, run);
   const unreadable = describeUnreadable(run);
@@ -298,16 +304,6 @@ function findLastGoodRead({ operations, culprit }: Anomaly, run: ClusterRun): Mo
   // A read may be too large by an add that an earlier read was still allowed to have, and only final reads need be whole.
   const time = earlier === undefined || isFinal === true ? 0 : run.trace.time(earlier.invoke) - SUSPECT_MARGIN;
   return run.findMoment(time);
-}
-
-function addExchange(core: ClusterCore, exchange: Exchange | undefined): ClusterCore {
-  if (exchange === undefined) return core;
-  return {
-    ...core,
-    steps: [...exchange.steps, ...core.steps],
-    code: [...exchange.code, ...core.code],
-    interrupted: exchange.interrupted,
-  };
 }
 
 /** The earliest of the added steps counts as the damage. */

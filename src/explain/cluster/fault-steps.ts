@@ -33,7 +33,8 @@ export function listActedFaults(run: ClusterRun, until: Moment): ActedFault[] {
       if (start === undefined || outcome.touched === 0 || start.id > until.record) return [];
       // A fault may record its first effect just after it, in the same moment.
       if (touch !== undefined && touch.id > until.record && touch.time > until.time) return [];
-      if (stop !== undefined && isLateStart(outcome.kind, outcome.startedAt)) return [];
+      if (stop !== undefined && isLateStart(outcome.kind, outcome.startedAt) && !run.needed.includes(outcome.id))
+        return [];
       return [{ outcome, period: { from: momentOf(start), to: stop === undefined ? run.end : momentOf(stop) } }];
     })
     .sort((a, b) => a.period.from.record - b.period.from.record);

@@ -95,11 +95,6 @@ function readOvertaking({ id, node, from, message }: DeliveredRecord, { trace }:
     .join("");
 }
 
-/** As {@link nameMessage} for the data of a connection. Any other message has a type that says what it is. */
-export function nameCarried(record: MessageRecord, run: ClusterRun): string {
-  return record.type === "tcp.data" ? nameMessage(record, run) : record.type;
-}
-
 /** A decoded message with its body. That has quotes of its own, so it gets none. */
 export function quoteMessage(text: string): string {
   const shown = truncate(maskSecrets(text), MESSAGE_MAX);

@@ -18,7 +18,7 @@ import type { ClusterCore } from "./core.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
 import { describeEarlierCrash } from "./crashes.ts";
 import { describeReceipt, findHandled } from "./decisions.ts";
-import { nameCarried } from "./message-names.ts";
+import { quoteContent } from "./message-names.ts";
 import { describePointEvent } from "./point-words.ts";
 import { describeLength, findOverlap, listTenures, type ContestedState } from "./roles.ts";
 
@@ -179,12 +179,12 @@ function describeEvent(record: TraceRecord, run: ClusterRun): string {
     case "point":
       return maskSecrets(describePointEvent(record, findRunCatalog(run.result).packs));
     case "sent":
-      return `sends ${nameCarried(record, run)} to ${record.to}`;
+      return `sends ${quoteContent(record, run)} to ${record.to}`;
     case "delivered":
     case "duplicated":
-      return `receives ${nameCarried(record, run)} from ${record.from}`;
+      return `receives ${quoteContent(record, run)} from ${record.from}`;
     case "dropped":
-      return `misses ${nameCarried(record, run)} from ${record.from}`;
+      return `misses ${quoteContent(record, run)} from ${record.from}`;
     case "invoke":
       return `calls ${record.name} ${record.key}`.trim();
     default:

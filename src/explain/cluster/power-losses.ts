@@ -198,14 +198,12 @@ function describeOne({ node, sync, lost, isUnsynced }: PowerLoss, targets: reado
   const isAlone = targets.length === 1;
   const subject = isAlone ? "it" : node;
   const [first] = lost;
-  // The time of a file's last sync says nothing about a name.
   if (first !== undefined && isOfName(first)) return `, which ${describeUndoing(lost, isAlone ? "" : ` on ${node}`)}`;
-  const isOfOther = first !== undefined && sync !== undefined && !isUnsynced && !isSameFile(sync, first);
-  const before = isUnsynced ? ", before the write arrived" : "";
+  if (!isUnsynced) return `; ${describeFiles(subject, lost)}`;
   const synced =
     sync === undefined
       ? `${subject} has never synced its disk`
-      : `${isAlone ? "its" : `${node}'s`} last sync${isOfOther ? ", of another file," : ""} was at ${formatSeconds(sync.time)}${before}`;
+      : `${isAlone ? "its" : `${node}'s`} last sync was at ${formatSeconds(sync.time)}, before the write arrived`;
   return `; ${synced}${first === undefined ? "" : `, and ${describeFiles("it", lost)}`}`;
 }
 

@@ -1,22 +1,17 @@
 // A script, a final check or a sum shows that data is wrong, but not by which writes. These steps show the calls that were at risk, and claim no more.
-import type { CitedOperation } from "../../history/anomaly.ts";
 import type { Call, CallEvent } from "../../trace/calls/call.ts";
 import type { AccountStep, Moment, WritesMark } from "../../results/cluster-explanation.ts";
 import { truncateWords } from "../../trace/decoder.ts";
 import type { Violation } from "../../results/verdict.ts";
 import { listWords, plural } from "../../text/words.ts";
 import { describeCall } from "../step-text.ts";
-import { markOperation, sampleMoments } from "./anomaly-steps.ts";
+import { sampleMoments } from "./anomaly-steps.ts";
 import type { ClusterRun } from "./cluster-run.ts";
 import { isPowerLoss } from "./power-losses.ts";
-import { readOperation } from "./named-records.ts";
-import { isReadOperation, nameChange } from "./operation-words.ts";
-import { findService } from "./served-operations.ts";
 
 type Confirmed = Call & { readonly answered: CallEvent };
 
 const CALL_MAX = 48;
-const INTERRUPTED_MAX = 2;
 /** Time in which a script reads an answer and fails, µs. */
 const REACTION = 20_000;
 
@@ -83,29 +78,6 @@ function describeWrites(
 
 function nameCall(call: Call): string {
   return truncateWords(describeCall(call, { isBare: false }), CALL_MAX);
-}
-
-/** The writes that were under way when a needed fault last stopped a process, if they are few. */
-export function describeInterrupted(
-  run: ClusterRun,
-  { until, cited }: { readonly until: Moment; readonly cited: readonly CitedOperation[] },
-): AccountStep[] {
-  const ends = run.members.flatMap((node) => run.listEnds(node).map(({ id }) => id));
-  const stop = Math.max(-1, ...ends.filter((id) => id < until.record && run.isCause(id)));
-  const open = [...run.completions.values()]
-    .filter(({ invoke, id, outcome }) => invoke < stop && id > stop && outcome !== "fail")
-    .map(({ invoke }) => readOperation(invoke, run))
-    .filter((operation) => !isReadOperation(operation));
-  if (
-    open.length === 0 ||
-    open.length > INTERRUPTED_MAX ||
-    open.some(({ call }) => cited.some((one) => one.call === call))
-  )
-    return [];
-  const served = open.map((operation) => ({ operation, service: findService(operation, run) }));
-  const names = served.map(({ operation, service }) => `${nameChange(operation)} at ${service.node}`);
-  const text = `At that moment, ${listWords(names)} ${names.length > 1 ? "are" : "is"} under way.`;
-  return [{ time: run.trace.time(stop), record: stop, text, marks: served.map((one) => markOperation(one)) }];
 }
 
 /** The answer on which a client failed at once. If a service read that from one server, the answer of that server. */

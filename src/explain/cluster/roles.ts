@@ -12,7 +12,7 @@ import {
 import { inferLeaders } from "../../topology/inferred-leaders.ts";
 import { listTwoLeaders } from "./two-leaders.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
-import { listWords, plural, shorten } from "../../text/words.ts";
+import { listWords, shorten } from "../../text/words.ts";
 import { formatLength } from "../diagnosis.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
 import { fact, inference } from "./evidence.ts";
@@ -261,22 +261,19 @@ export function describeSuccession(
   const [first, ...later] = changes;
   if (first === undefined) return [];
   if (first.next.inferredFrom !== undefined) return [describeInferredChange(run, changes.at(-1) ?? first, during.to)];
-  // The last change is nearest to the failure, so it has a step of its own.
-  const last = later.pop();
-  const again = later.length === 0 ? "" : ` The ${first.next.value} then changes ${plural(later.length, "more time")}.`;
-  const describe = ({ previous, next }: typeof first, rest: string, others: readonly Tenure[]): AccountStep => {
+  // The first change and the last one, which is nearest to the failure.
+  const told = [first, ...later.slice(-1)];
+  return told.map(({ previous, next }): AccountStep => {
     const hasLedBefore = leaders.slice(0, leaders.indexOf(next)).some(({ node }) => node === next.node);
     const overlap = findOverlap(previous, next);
     const stays =
       overlap !== undefined && overlap.to.time - overlap.from.time >= LINGERING
         ? `, but ${previous.node} stays ${previous.value} ${describeLength(overlap, run)}`
         : "";
-    const text = `${next.node} takes over from ${previous.node} as ${next.value}${hasLedBefore ? " again" : ""}${stays}.${rest}`;
+    const text = `${next.node} takes over from ${previous.node} as ${next.value}${hasLedBefore ? " again" : ""}${stays}.`;
     const mark: EventMark = { type: "event", node: next.node, at: next.from, text: "takes over" };
-    return { ...next.from, text, marks: [mark], evidence: fact([previous, ...others].map(({ from }) => from)) };
-  };
-  const between = later.map(({ next }) => next);
-  return [describe(first, again, between), ...(last === undefined ? [] : [describe(last, "", [])])];
+    return { ...next.from, text, marks: [mark], evidence: fact([previous.from]) };
+  });
 }
 
 interface Served extends Period {
