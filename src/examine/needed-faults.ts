@@ -7,9 +7,9 @@ import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 import { isStartOrder } from "../lab/scenario/start-order.ts";
 import { readAccount } from "../results/account.ts";
 import { listNeededFaults, SCRIPT_RULE } from "../results/findings.ts";
-import type { RunResult } from "../results/result.ts";
+import type { FaultOutcome, RunResult } from "../results/result.ts";
 import { formatShrinkCommand, readShrinking } from "../results/shrinking.ts";
-import { failsWithout, type ControlOptions, type FailedScenario } from "./without.ts";
+import { failsWithout, type ControlOptions, type FailedScenario, type Necessity } from "./without.ts";
 
 /** The trials may simulate so many events together, if each is as large as the failed run. Their number stays within these bounds. */
 const TRIALS = { events: 1_000_000, min: 6, max: 60 };
@@ -30,23 +30,21 @@ export async function markNeededFaults(failed: FailedScenario, options: ControlO
     .map(({ id }) => id);
   if (suspects.length === 0) return result;
 
-  let trialsLeft = Math.min(TRIALS.max, Math.max(TRIALS.min, Math.floor(TRIALS.events / result.counts.events)));
-  let isDecided = true;
+  const trialsMax = Math.min(TRIALS.max, Math.max(TRIALS.min, Math.floor(TRIALS.events / result.counts.events)));
+  const answers: (Necessity | "not tried")[] = [];
   const failsWith = async (kept: readonly string[]): Promise<boolean> => {
-    if (!isDecided || trialsLeft-- <= 0) return (isDecided = false);
     const removed = kept.length === 0 ? "all" : tested.flatMap(({ id }) => (kept.includes(id) ? [] : id));
-    const necessity = await failsWithout(failed, removed, options);
-    if (necessity === "unknown") isDecided = false;
-    return necessity === "fails too";
+    const mayTry = answers.length < trialsMax && !answers.includes("unknown");
+    answers.push(mayTry ? await failsWithout(failed, removed, options) : "not tried");
+    return answers.at(-1) === "fails too";
   };
   const needed = (await failsWith([])) ? [] : await ddmin(suspects, async (kept) => kept.length > 0 && failsWith(kept));
-  if (isDecided) {
-    const faults = result.faults.map((fault) =>
-      tested.includes(fault) ? { ...fault, isNeeded: needed.includes(fault.id) } : fault,
-    );
-    return { ...result, faults };
+  if (answers.includes("unknown")) return result;
+  if (!answers.includes("not tried")) {
+    const mark = (fault: FaultOutcome): FaultOutcome =>
+      tested.includes(fault) ? { ...fault, isNeeded: needed.includes(fault.id) } : fault;
+    return { ...result, faults: result.faults.map(mark) };
   }
-  if (trialsLeft >= 0) return result;
   const note = `It is not known which of its faults the failure needs. To find out: ${formatShrinkCommand(result)}`;
   return { ...result, notes: [...(result.notes ?? []), note] };
 }

@@ -98,7 +98,7 @@ export function retime(input: ScenarioInput, course: Course, change: Change & Ti
     const { until: _, ...pinned } = pinFault(fault, run) ?? fault;
     const lasts = fault.for !== undefined || fault.until !== undefined;
     const length = lasts && { for: formatDuration(Math.max(MS, roundUp(move(to) - move(from), MS))) };
-    return moveFault({ ...pinned, ...length } as FaultInput, move, course);
+    return moveFault({ ...pinned, ...length }, move, course);
   };
 
   /** Loosens a fault from those on the other side of the cut. */
@@ -130,7 +130,7 @@ export function endWhenDue(input: ScenarioInput, course: Course): ScenarioInput 
     const { until: _, ...rest } = fault;
     const isActive = from >= 0 && from < to && to > failedAt && !isStartOrder(fault);
     const length = Math.max(MS, roundUp(Math.min(to, due) - from, MS));
-    return isActive ? ({ ...rest, for: formatDuration(length) } as FaultInput) : fault;
+    return isActive ? { ...rest, for: formatDuration(length) } : fault;
   });
   const shorter = moveLoad({ ...input, faults }, (time) => (time <= due ? time : Math.max(due, time - end + due)));
   const [least, most] = input.explore?.tail ?? [];
