@@ -60,7 +60,13 @@ async function shrinkCase(name) {
   assert.equal(failed.result.outcome, "violated", `The saved storm of ${name} no longer fails.`);
   const { value: finding, seconds } = await measure(() => shrinkStorm(written, failed, { origin, onStep }));
   const { workload, explore, faults, found } = finding.input;
-  const shrunk = { ...storm, workload, explore, faults };
+  // A loaded scenario names its client by the whole path, which would give the correct system the client of the broken one.
+  const shrunk = {
+    ...storm,
+    explore,
+    faults,
+    workload: storm.workload.map((load, i) => ({ ...load, until: workload[i].until })),
+  };
   await loadBroken("shrunk.yaml", shrunk);
 
   const loadFixed = await loadCase({ system: mistake.system, name: "correct" }, storm);

@@ -18,10 +18,12 @@ export interface Proposal extends Change {
 const TOGETHER: Micros = 1_500_000;
 /** A cut that saves less of a run is not worth its trials. One fault is better removed in place, which is evidence if it fails. */
 const SAVING_MIN = { withFaults: 0.15, withOneAtMost: 0.45 };
+/** So many faults are only removed in place, since the evidence for each is all that is left to get. */
+const FEW_FAULTS = 3;
 /** The start of a run costs about as much as writing so many records. */
 const START_RECORDS = 2_000;
-/** The guess of the chance that a failure needs nothing but the faults just before it. */
-const RECENT_CHANCE = 0.5;
+/** Guesses of the chance that a failure needs only the faults just before it, and that it needs no fault that only delays. */
+const CHANCES = { recent: 0.5, withoutDelays: 0.4 };
 /** The longest delay of a timing: a quarter of the time until the failure, within these bounds. */
 const DELAY = { share: 1 / 4, min: 300_000, max: 5_000_000 };
 /** The multiples of this number spread evenly over an interval, however many are taken. */
@@ -44,7 +46,9 @@ export function cutOut(input: ScenarioInput, { of }: Course, cut: Span): Change 
 }
 
 export function listProposals(input: ScenarioInput, course: Course): Proposal[] {
-  return [...listCuts(input, course), ...listRemovals(input, course)];
+  const isFew = listTestedFaults(input).length <= FEW_FAULTS;
+  const cuts = listCuts(input, course).filter(({ removed }) => !isFew || removed.length === 0);
+  return [...cuts, ...listRemovals(input, course), ...proposeWithoutDelays(input, course)];
 }
 
 /** Cuts from the start up to each break, which move the later faults to the start; cuts between two breaks; and cuts of calms. */
@@ -72,8 +76,8 @@ function listCuts(input: ScenarioInput, course: Course): Proposal[] {
     return { from: Math.max(...ends) + TOGETHER, to };
   });
   return [
-    ...breaks.flatMap((to) => propose({ from: readyAt, to }, () => RECENT_CHANCE)),
-    ...[halfway, ...calms].flatMap((cut) => propose(cut, () => RECENT_CHANCE)),
+    ...breaks.flatMap((to) => propose({ from: readyAt, to }, () => CHANCES.recent)),
+    ...[halfway, ...calms].flatMap((cut) => propose(cut, () => CHANCES.recent)),
     ...inner.flatMap((cut) => propose(cut, guessSurvival)).filter(({ removed }) => removed.length > 0),
   ].filter(({ removed }) => removed.length < faults.length);
 }
@@ -87,6 +91,14 @@ function listRemovals(input: ScenarioInput, { of }: Course): Proposal[] {
       const share = removed.length / faults.length;
       return { removed, name: `remove ${nameFaults(removed)}`, cost: 1, worth: share * guessSurvival(share) };
     });
+}
+
+/** The climate and the rests of the clients lie between the other faults, so no half has only those. */
+function proposeWithoutDelays(input: ScenarioInput, { scenario }: Course): Proposal[] {
+  const faults = listTestedFaults(input);
+  const removed = faults.filter(({ kind }) => scenario.catalog.faultKinds.find(kind)?.harm === "delays");
+  if (removed.length < 2 || removed.length === faults.length) return [];
+  return [{ removed, name: "remove delays", cost: 1, worth: (removed.length / faults.length) * CHANCES.withoutDelays }];
 }
 
 /** The chance that a failure which needs two things survives the loss of a random share of the run. */

@@ -123,6 +123,13 @@ export function retime(input: ScenarioInput, course: Course, change: Change & Ti
 export function endWhenDue(input: ScenarioInput, course: Course): ScenarioInput {
   const { of, failedAt, isSeenInLoad } = course;
   const end = findLoadEnd(input);
+  const [least, most] = input.explore?.tail ?? [];
+  if (!isSeenInLoad && end !== undefined && least !== undefined && most !== undefined) {
+    // A run without faults has no tail, and would have all the load that the generator has left room for.
+    const waits = (parseDuration(least) ?? 0) + (parseDuration(most) ?? 0);
+    const latest = findDueTime(Math.max(0, ...(input.faults ?? []).map((fault) => of(fault).to)) + waits);
+    return moveLoad(input, (time) => Math.min(time, latest));
+  }
   const due = findDueTime(failedAt);
   if (!isSeenInLoad || end === undefined || end <= due) return input;
   const faults = (input.faults ?? []).map((fault): FaultInput => {
@@ -133,7 +140,6 @@ export function endWhenDue(input: ScenarioInput, course: Course): ScenarioInput 
     return isActive ? { ...rest, for: formatDuration(length) } : fault;
   });
   const shorter = moveLoad({ ...input, faults }, (time) => (time <= due ? time : Math.max(due, time - end + due)));
-  const [least, most] = input.explore?.tail ?? [];
   if (least === undefined || most === undefined) return shorter;
   // Without the later faults, a tail would end the load before the failure.
   const wait = failedAt - Math.max(0, ...faults.map((fault) => Math.min(of(fault).to, failedAt)));

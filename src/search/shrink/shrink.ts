@@ -130,6 +130,11 @@ function hashCandidate(candidate: ScenarioInput): string {
   return hashText(JSON.stringify(candidate)).join();
 }
 
+function isAnyFaultChecked({ faults = [], checks, expect }: ScenarioInput): boolean {
+  const text = JSON.stringify([checks, expect]);
+  return faults.some(({ id }) => id !== undefined && text.includes(`${id}.`));
+}
+
 class Shrinker implements Reducer {
   best: ScenarioInput;
   runs: number;
@@ -186,13 +191,19 @@ class Shrinker implements Reducer {
     const { isTimed = false } = this.#options;
     // Cheap reductions come first: fewer faults and a shorter run make every later step faster.
     if (!isTimed) await cutTail(this);
-    await dropExpects(this);
-    await dropRules(this);
+    // The checks of a storm stay as they are, unless one names a fault, which could then never go.
+    if (!isTimed || isAnyFaultChecked(this.best)) await this.#dropChecks();
     this.#isCounted = await keepOneSite(this);
     if (!this.#isCounted) await (isTimed ? reduceStorm : reduceUntimedFaults)(this.#trials);
   }
 
+  async #dropChecks(): Promise<void> {
+    await dropExpects(this);
+    await dropRules(this);
+  }
+
   async #polish(): Promise<void> {
+    if (this.#options.isTimed === true) await this.#dropChecks();
     let before = "";
     while (before !== JSON.stringify(this.best)) {
       before = JSON.stringify(this.best);
