@@ -31,12 +31,8 @@ export interface RunOptions extends ReliableRunOptions {
   readonly skipsComparison?: boolean;
   /** @internal {@link ServiceOptions.createOtherRuns} */
   readonly createOtherRuns?: ServiceOptions["createOtherRuns"];
-  /** @internal {@link ServiceOptions.confirmedRules} */
-  readonly confirmedRules?: ServiceOptions["confirmedRules"];
-  /** @internal {@link ServiceOptions.confirmedCounts} */
-  readonly confirmedCounts?: ServiceOptions["confirmedCounts"];
-  /** @internal {@link ServiceOptions.soughtRule} */
-  readonly soughtRule?: ServiceOptions["soughtRule"];
+  /** @internal What the caller already knows or seeks, which saves further runs. */
+  readonly proof?: Pick<ServiceOptions, "confirmedRules" | "confirmedCounts" | "soughtRule"> | undefined;
 }
 
 export interface RunSpec extends RunOptions {
@@ -77,18 +73,13 @@ export const ONE_SIMULATION = { createOtherRuns: undefined, skipsComparison: tru
 /** Turns `notesOrigins` and the options of the analysis into their extensions. */
 export async function resolveRunOptions(options: RunOptions): Promise<ReliableRunOptions> {
   const { live: _, isForPage: __, notesOrigins, ...rest } = options;
-  const { createOtherRuns, confirmedRules, confirmedCounts, soughtRule, ...current } = rest;
+  const { createOtherRuns, proof, ...current } = rest;
   const extensions = [...(current.extensions ?? [])];
   if (notesOrigins === true) extensions.push((await import("../service/tasks/origin-log.ts")).noteOrigins);
   return {
     ...current,
     extensions,
-    analysis: analyseService({
-      createOtherRuns,
-      confirmedRules,
-      confirmedCounts,
-      soughtRule,
-    }),
+    analysis: analyseService({ ...proof, createOtherRuns }),
   };
 }
 

@@ -26,7 +26,7 @@ export interface FailedScenario {
   readonly result: RunResult;
 }
 
-export interface ControlOptions extends Pick<RunOptions, "confirmedRules" | "purpose"> {
+export interface ControlOptions extends Pick<RunOptions, "proof" | "purpose"> {
   readonly signal?: AbortSignal | undefined;
   /** Runs of programs that are no files share their controls only through this. */
   readonly cache?: RunCache | undefined;
@@ -119,7 +119,7 @@ function judgeControl(control: LoadedScenario, failed: FailedScenario, options: 
   const start = async (): Promise<RunResult> =>
     (await startRun(control, { ...describeControl(failed, signal), ...own })).result;
   // A confirmed rule waits less for its proof, so that result must not answer another caller.
-  return own.confirmedRules !== undefined ? start() : cache.get(RESULTS, nameControl(control, failed), start);
+  return own.proof !== undefined ? start() : cache.get(RESULTS, nameControl(control, failed), start);
 }
 
 function describeControl({ result }: FailedScenario, signal: AbortSignal | undefined): RunOptions {

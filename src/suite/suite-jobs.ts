@@ -231,8 +231,7 @@ async function runPart(
   const options = {
     seed,
     strict: timing === 1,
-    confirmedRules: confirmed.map(({ rule }) => rule),
-    confirmedCounts,
+    proof: { confirmedRules: confirmed.map(({ rule }) => rule), confirmedCounts },
     signal,
   };
   const run = await (subject
@@ -303,7 +302,8 @@ async function replayTiming(
   { signal }: JobWatch,
 ): Promise<TimingOutcome> {
   const written = recheck(loaded, input);
-  const options = { seed, strict: false, confirmedRules: confirmed.map(({ rule }) => rule), confirmedCounts, signal };
+  const proof = { confirmedRules: confirmed.map(({ rule }) => rule), confirmedCounts };
+  const options = { seed, strict: false, proof, signal };
   const run = await playWritten(written, options);
   const outcome = judgeTiming(run);
   const failures = outcome.verdict === "failed" ? await identifyFailures(run.trial, { written, known, signal }) : [];

@@ -90,7 +90,7 @@ async function explainTiming(
   if (job.isStorm === true && explainStorm !== undefined)
     return explainStorm(scenario, { ...detail, origin: loaded, seed, focus, folder: output?.reports });
   const proof = { confirmedCounts, confirmedRules: listProvenRules(scenario, job) };
-  const plain = await examine({ ...detail, ...proof, scenario, seed, keepTrace: true, purpose: "timeline" });
+  const plain = await examine({ ...detail, proof, scenario, seed, keepTrace: true, purpose: "timeline" });
   const run = focus === undefined ? plain : { ...plain, result: focusViolation(plain.result, focus) };
   return examine({ ...detail, run }, "explanation");
 }

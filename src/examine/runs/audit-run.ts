@@ -21,7 +21,7 @@ type Simulate = (loaded: LoadedScenario, options: RunOptions) => Promise<Finishe
 
 /** False for a run that has the auditor itself, that gets no further runs, or that matters only for another rule. */
 export function needsAuditRun({ scenario }: LoadedScenario, options: RunOptions): boolean {
-  const { soughtRule } = options;
+  const { soughtRule } = options.proof ?? {};
   if (scenario.promises === undefined || hasAuditor(scenario) || "createOtherRuns" in options) return false;
   return (soughtRule === undefined || isPromiseRule(soughtRule)) && chooseAuditedLoads(scenario).type === "audited";
 }

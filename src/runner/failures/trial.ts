@@ -70,10 +70,7 @@ export interface Judgement {
 export function createRerun(
   seed: string,
   signal?: AbortSignal,
-  more: Pick<
-    RunOptions,
-    "purpose" | "strict" | "notesOrigins" | "isForPage" | "extensions" | "confirmedRules" | "soughtRule"
-  > = {},
+  more: Pick<RunOptions, "purpose" | "strict" | "notesOrigins" | "isForPage" | "extensions" | "proof"> = {},
 ): Rerun {
   return async (scenario) =>
     (await examine({

@@ -141,11 +141,13 @@ export class CandidateRunner {
     const { loaded } = checkScenario(input, this.#written.scenario.catalog);
     if (loaded === undefined) return undefined;
     const confirmedRules = rule === undefined || this.#options.isThorough === true ? [] : [rule];
-    const rerun = createRerun(seed, signal, { purpose: "shrinking", confirmedRules });
+    const rerun = createRerun(seed, signal, { purpose: "shrinking", proof: { confirmedRules } });
     // Freezing every message costs a third of a run, and can only bring about an error.
-    const ofRule = isViolated ? { soughtRule: rule, strict: false } : {};
+    const aimed = isViolated
+      ? { proof: { confirmedRules, soughtRule: rule }, strict: false }
+      : { proof: { confirmedRules } };
     const simulate = async (own: AbortSignal | undefined, extensions: RunExtension[]): Promise<CandidateRun["run"]> => {
-      const run = await createRerun(seed, own, { purpose: "shrinking", confirmedRules, extensions, ...ofRule })(loaded);
+      const run = await createRerun(seed, own, { purpose: "shrinking", extensions, ...aimed })(loaded);
       this.events += START_EVENTS + run.result.counts.events;
       return run;
     };

@@ -45,7 +45,9 @@ export function createSearch({ loaded, survey, budget, list, lengths }: Search):
   const run: Strategy["run"] = async (options) => {
     // The row of an incident must not depend on what else this process has run.
     const own =
-      parseTimingSeed(options.seed) === undefined ? { ...options, confirmedCounts: [...proven.values()] } : options;
+      parseTimingSeed(options.seed) === undefined
+        ? { ...options, proof: { ...options.proof, confirmedCounts: [...proven.values()] } }
+        : options;
     const trial = await trySeed(await choose(options.seed), own);
     for (const count of trial.result.workCounts ?? []) {
       const key = `${count.metric} ${count.work ?? ""}`;

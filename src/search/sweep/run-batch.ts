@@ -166,11 +166,11 @@ async function runTrial(
   const keepTrace = judge.readsAllRecords === true || isBrief;
   // Neither the seed of a sweep nor the row of an incident may depend on what else this process has run.
   const confirmedRules = isSweep || parseTimingSeed(seed) !== undefined ? [] : (known?.rules ?? []);
-  const options = { seed, signal, strict, keepTrace, isBrief, listeners, confirmedRules };
+  const options = { seed, signal, strict, keepTrace, isBrief, listeners, proof: { confirmedRules } };
   const trial = await strategy.run(options);
   if (isOver()) return undefined;
   checkMachine(trial.result);
-  const rerun = createRerun(seed, signal, { confirmedRules });
+  const rerun = createRerun(seed, signal, { proof: options.proof });
   const {
     result: judged,
     failed,

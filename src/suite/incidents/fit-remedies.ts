@@ -35,7 +35,7 @@ async function findObstacleOf({ result, trace, written }: Trial, options: TrialO
     purpose: "explanation",
     keepTrace: true,
     strict: false,
-    confirmedRules: findReason(result).what,
+    proof: { ...options.proof, confirmedRules: findReason(result).what },
   } as const;
   const records = trace ?? (await examine({ scenario: written(), ...options, ...repeat })).trace;
   if (records === undefined || options.signal?.aborted === true) return undefined;
@@ -51,7 +51,7 @@ async function omitUnfoundedRemedy(
 ): Promise<Incident> {
   const kind = chooseRemedy(incident, result)?.onlyAfter;
   const ids = result.faults.flatMap((fault) => (fault.kind === kind ? fault.id : []));
-  const known = { signal, confirmedRules: findReason(result).what };
+  const known = { signal, proof: { confirmedRules: findReason(result).what } };
   if (ids.length === 0 || (await failsWithout({ written: written(), result }, ids, known)) !== "fails too")
     return incident;
   return { ...incident, remedies: (incident.remedies ?? []).filter(({ onlyAfter }) => onlyAfter !== kind) };

@@ -82,7 +82,7 @@ it("starts again if a limit covers an outage that ends after the run", async () 
 
 it("spares a trial its further runs only if it has not broken the rule that is sought", async () => {
   const listViolated = async (soughtRule: string): Promise<string[]> => {
-    const { result } = await runScenario(createWorker({ onError: "break" }), { seed: 1, soughtRule });
+    const { result } = await runScenario(createWorker({ onError: "break" }), { seed: 1, proof: { soughtRule } });
     return result.verdicts.flatMap(({ checker, violation }) => (violation === undefined ? [] : checker));
   };
   expect(await listViolated("no-uncaught-exception")).toEqual([]);
