@@ -26,7 +26,14 @@ it("lists each storm with its own verdict and its command", () => {
 });
 
 it("counts the storms that have failed, and those that have not run", () => {
-  expect(listStorms(1).stormCounts).toEqual({ storms: 4, faults: 16, servedPercents: [40, 99], failed: 2, skipped: 2 });
+  expect(listStorms(1).stormCounts).toEqual({
+    storms: 4,
+    faults: 16,
+    servedPercents: [40, 99],
+    failed: 1,
+    accepted: 1,
+    skipped: 2,
+  });
 });
 
 it("lists an assertion of a package only if it is broken", () => {

@@ -75,9 +75,10 @@ export function listTableStorms(
       run: { seed, command: runLine({ path, seed, ...flags }), report: findReport(seed) },
     };
   });
-  const failed = storms.filter(({ verdict }) => verdict === "failed").length;
+  const failed = facts.filter(({ state }) => state === "failed").length;
+  const accepted = storms.filter(({ verdict }) => verdict === "failed").length - failed;
   const totals = { faults: 0, ...sumRowStorms(row), storms: storms.length };
-  return { storms: facts, stormCounts: { ...totals, failed, skipped: Math.max(0, timings - storms.length) } };
+  return { storms: facts, stormCounts: { ...totals, failed, accepted, skipped: Math.max(0, timings - storms.length) } };
 }
 
 /** @param scenario  Its index in the plan. */
@@ -96,7 +97,7 @@ export function listSweptStorms(result: SweepResult, scenario: number, failed: n
       run,
     };
   });
-  return { storms: facts, stormCounts: { ...totals, failed, skipped: 0 } };
+  return { storms: facts, stormCounts: { ...totals, failed, accepted: 0, skipped: 0 } };
 }
 
 function describeStorm(verdictText: string, { faults, servedPercent }: Partial<StormFacts>): string {

@@ -6,11 +6,12 @@ import { joinLinks, type SystemShape } from "../../results/system.ts";
 import type { SweptScenario } from "../../search/sweep/plan.ts";
 import { addStatistics, sortRows, type RunStatistics } from "../../search/sweep/statistics.ts";
 import type { SuiteResult } from "../../suite/suite.ts";
-import { sentence } from "../../text/words.ts";
+import { listWords, plural, sentence } from "../../text/words.ts";
 import { describeChecked, listSearchedRules, type Checked } from "../console/checked.ts";
 import { listClusterFacts } from "../console/cluster-report.ts";
 import { describeLearned, describeUnchecked } from "../console/rule-lines.ts";
 import { listLearned } from "../console/sweep-report.ts";
+import { listFacts } from "../page-facts.ts";
 
 export function describeTestedTable(
   { scenario, system, hits, rows, properties, checked }: SuiteResult,
@@ -22,7 +23,7 @@ export function describeTestedTable(
     shape: system,
     hits,
     facts: system?.facts ?? [],
-    gaps: [...(system?.unjudged ?? []), ...(table.gaps ?? []), ...listGeneric(describeChecked(checked))],
+    gaps: [...(system?.unjudged ?? []), ...listTableGaps(table), ...listGeneric(describeChecked(checked))],
     unreached: listNeverReached(properties),
     storms: storms && describeStorms(storms),
   };
@@ -52,7 +53,7 @@ export function describeTestedSweep(name: string, variants: readonly SweptVarian
     shape: joinShapes(systems),
     hits: tally.hits,
     facts: [...listClusterFacts(swept), ...facts, ...learned],
-    gaps: [...unjudged, ...(table?.gaps ?? []), ...unchecked, ...listGeneric(checked)],
+    gaps: [...unjudged, ...listTableGaps(table), ...unchecked, ...describeIdleRules(tally), ...listGeneric(checked)],
     unreached: [...listNeverReached(tally.properties), ...ofScenario],
     storms: tally.storms && describeStorms(tally.storms),
   };
@@ -69,6 +70,20 @@ function joinShapes(shapes: readonly SystemShape[]): SystemShape | undefined {
     groups: [...byName.values()].map((same) => same.reduce((a, b) => (b.nodes.length > a.nodes.length ? b : a))),
     links: joinLinks(shapes.flatMap(({ links }) => links)),
   };
+}
+
+function listTableGaps(table: IncidentTable | undefined): string[] {
+  const { rows = [], untried = [], gaps = [] } = table ?? {};
+  const count = rows.filter(({ state }) => state === "untested").length + untried.length;
+  const untested = `${plural(count, "incident was", "incidents were")} not tested. The filter "Untested" lists each with its reason.`;
+  return count === 0 ? [...gaps] : [untested, ...gaps];
+}
+
+function describeIdleRules(tally: RunStatistics): string[] {
+  const idle = listFacts(tally).rules.flatMap(({ name, state }) => (state === "untested" ? name : []));
+  return idle.length === 0
+    ? []
+    : [`${plural(idle.length, "rule")} had nothing to check. No run exercised ${listWords(idle)}.`];
 }
 
 function listGeneric({ isGeneric, text }: Checked): string[] {

@@ -79,15 +79,7 @@ function remarksHtml(comparison: Comparison): string {
 
 function foldHtml(comparison: Comparison, { title, isOpen }: { title: string; isOpen: boolean }): string {
   const { settings, metrics, rows, zeros } = comparison;
-  const head = [
-    "metric",
-    ...settings,
-    ...(settings.length > 0 ? ["runs"] : []),
-    "median",
-    "95th percentile",
-    "worst",
-    "",
-  ];
+  const head = ["metric", ...settings, ...(settings.length > 0 ? ["runs"] : []), "median", "95th percentile", "worst"];
   const lineHtml = (row: ComparedRow, name: string, figures: string): string => {
     const values = row.values.map((value) => `<td class="value">${escapeHtml(value)}</td>`).join("");
     return `<tr><td>${escapeHtml(name)}</td>${values}${settings.length > 0 ? verdictsHtml(row) : ""}${figures}</tr>`;
@@ -100,7 +92,7 @@ function foldHtml(comparison: Comparison, { title, isOpen }: { title: string; is
         );
   const note = zeros.length === 0 ? "" : `<span class="dim">never above 0: ${escapeHtml(zeros.join(", "))}</span>`;
   return `<details class="fold"${isOpen ? " open" : ""}><summary class="row">${iconHtml("next")}<strong>${escapeHtml(title)}</strong>${note}</summary>
-<div class="scroll" role="toolbar" aria-label="${escapeHtml(title)}. Arrow keys move between figures."><table class="figures"><thead><tr>${head.map((text) => `<th>${escapeHtml(text)}</th>`).join("")}</tr></thead><tbody>${lines.join("\n")}</tbody></table></div></details>`;
+<div class="scroll" role="toolbar" aria-label="${escapeHtml(title)}. Arrow keys move between figures."><table class="figures"><thead><tr>${head.map((text) => `<th>${escapeHtml(text)}</th>`).join("")}<td></td></tr></thead><tbody>${lines.join("\n")}</tbody></table></div></details>`;
 }
 
 function verdictsHtml(row: ComparedRow): string {

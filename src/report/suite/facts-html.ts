@@ -61,10 +61,12 @@ function factHtml({ name, kind, text, state, run }: SuiteFact, context: readonly
 
 function summarizeStorms({ scenarios }: SuiteModel): string {
   const all = scenarios.flatMap(({ stormCounts }) => stormCounts ?? []);
-  const sum = (key: "storms" | "failed" | "skipped"): number => all.reduce((total, counts) => total + counts[key], 0);
+  const sum = (key: "storms" | "failed" | "accepted" | "skipped"): number =>
+    all.reduce((total, counts) => total + counts[key], 0);
   return [
     plural(sum("storms"), "storm"),
     ...countWords(sum("failed"), "failed").map((text) => `<span class="bad">${text}</span>`),
+    ...countWords(sum("accepted"), "failed and accepted"),
     ...countWords(sum("skipped"), "more did not run"),
   ].join(" · ");
 }

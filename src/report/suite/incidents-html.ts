@@ -18,7 +18,7 @@ import {
   type SuiteScenario,
   type RunLink,
 } from "./suite-model.ts";
-import { commandHtml, filterAttributes, iconHtml, withoutQuotes } from "./suite-parts.ts";
+import { commandHtml, filterAttributes, iconHtml } from "./suite-parts.ts";
 import { concludeBlame, describeBlame } from "../../results/regression.ts";
 import {
   commandAttributes,
@@ -159,7 +159,7 @@ function scenarioHtml(
     .filter((system) => system.name === name)
     .flatMap(({ facts, gaps, storms = [] }) => [facts, gaps, storms].flat());
   const others = notes.filter((note) => !told.some((text) => note.startsWith(text)));
-  return table + others.map((note) => noteHtml(isBare ? withoutQuotes(note) : note)).join("");
+  return table + others.map((note) => noteHtml(isBare ? note.replace(/^(.*?): .*/, "$1.") : note)).join("");
 }
 
 function listLegend(rows: readonly SuiteIncident[], { columns, hasCharts }: TableOptions): LegendEntry[] {

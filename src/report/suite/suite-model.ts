@@ -153,8 +153,9 @@ export interface SuiteScenario {
 }
 
 export interface StormCounts extends StormTotals {
-  /** With the accepted failures. */
   readonly failed: number;
+  /** Those whose failures are all accepted. They are not among the failed ones. */
+  readonly accepted: number;
   /** Those that a table has planned, and has not run. */
   readonly skipped: number;
 }

@@ -36,11 +36,6 @@ export function commandHtml(command: string, run?: RunLink): string {
   return `<div class="cmd row"><code>${commandWordsHtml(command, named)}</code>${copy}</div>`;
 }
 
-/** A note of a bare page ends before its colon, after which it may quote a program. */
-export function withoutQuotes(note: string): string {
-  return note.replace(/^(.*?): .*/, "$1.");
-}
-
 /** Empty for a run without a report. */
 export function openRunHtml({ seed, report }: RunLink, classes: string): string {
   if (report === undefined) return "";

@@ -4,7 +4,7 @@ import { HARMS, nameLink, type Hit, type SystemHits, type SystemShape } from "..
 import { formatCount, listWords, plural } from "../../text/words.ts";
 import { escapeHtml, sentenceHtml } from "../page/escape.ts";
 import type { TestedSystem } from "./suite-model.ts";
-import { iconHtml, LOW_SHARE, withoutQuotes } from "./suite-parts.ts";
+import { iconHtml, LOW_SHARE } from "./suite-parts.ts";
 import { systemSvg } from "./system-picture.ts";
 
 /** Longer lists are folded. */
@@ -41,7 +41,9 @@ function systemHtml(system: TestedSystem, isBare: boolean): string {
   const keys = `<p class="map-keys dim"><i class="hit"></i>hit by a fault<i></i>not hit</p>`;
   const picture = shape && hits ? systemSvg(shape, hits) + keys : "";
   const known = isBare ? [] : facts.map(factHtml);
-  const open = [...unreachedHtml(system), ...gaps.map((gap) => gapHtml(isBare ? withoutQuotes(gap) : gap))];
+  // A gap may quote the calls of a program.
+  const shown = isBare && gaps.length > 0 ? [`${plural(gaps.length, "gap")}, which a bare page does not quote.`] : gaps;
+  const open = [...unreachedHtml(system), ...shown.map(gapHtml)];
   const ofStorms =
     storms === undefined
       ? ""
