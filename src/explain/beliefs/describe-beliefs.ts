@@ -37,7 +37,12 @@ export function describeBeliefs(run: FailedRun): Contribution | undefined {
   const rows = listRows(run, facts).slice(0, ROWS_MAX);
   // A cluster has the facts among its steps already, and a table of requests has no place for them.
   const untold = account.figure === "none" ? facts : [];
-  const told = { steps: untold.filter(({ isAside }) => isAside !== true).map(tellFact), code: listFactLines(untold) };
+  const remarks = facts.filter(({ isAside, place }) => isAside === true && place === undefined).map(tellFact);
+  const told = {
+    steps: untold.filter(({ isAside }) => isAside !== true).map(tellFact),
+    context: remarks.map(({ time, record, text }) => ({ time, record, text })),
+    code: listFactLines(untold),
+  };
   if (rows.length === 0) return told;
 
   const having = new Set(rows.flatMap(({ values }) => [...values.keys()]));

@@ -29,7 +29,7 @@ export function listFacts(subject: Subject, log: StepLog, variables?: VariableLo
   if (log.fullAt !== undefined) {
     const text = `has made more steps than the log holds. It ends at ${formatSeconds(log.fullAt)}, and shows no cause`;
     const { time, record, life } = log.steps.at(-1) as Step;
-    return [{ time, record, node: life.node, text }];
+    return [{ time, record, node: life.node, text, isAside: true }];
   }
   const reader = new StepReader(log);
   const { wrong, write, violation } = subject;

@@ -2,8 +2,9 @@
 // lost it, the node had it and *refused* it, or its code *ignored* the message.
 import { PROMISE_WORDS } from "../../results/promises.ts";
 import { createMarkPattern } from "../../text/marks.ts";
-import type { CodeFact } from "../../trace/origins.ts";
+import { preferProject, type CodeFact } from "../../trace/origins.ts";
 import { isProcessRecord, isStart } from "../../trace/process-ends.ts";
+import type { TraceRecord } from "../../trace/record.ts";
 import { Holds, type Life, type Step } from "../../trace/steps.ts";
 import { hasToken, readText } from "../cluster/value-search.ts";
 import type { StepReader } from "./step-reader.ts";
@@ -65,7 +66,8 @@ export class Trail {
     const minority = this.#countMinority();
     const isAlone = minority === 1 && this.#subject.checker !== PROMISE_WORDS.agree.rule;
     const alone = isAlone ? findLoneAcknowledgement(this.#reader, this.#subject, ends[0]?.time ?? 0) : [];
-    return { ends, ways: alone, minority };
+    const isUnsent = this.#subject.checker === PROMISE_WORDS.agree.rule && ends.length === 0;
+    return { ends, ways: isUnsent ? [...asked].flatMap((life) => this.#findAttempt(life)) : alone, minority };
   }
 
   #countMinority(): number | undefined {
@@ -100,27 +102,42 @@ export class Trail {
 
   /** For a node that has stopped taking in its messages, as when it has removed a listener. */
   #findIgnored({ node, startedAt }: Life): CodeFact[] {
-    const { trace, members, since, wrong, field } = this.#subject;
+    const isOfMember = (one: TraceRecord): boolean => one.kind === "delivered" && this.#subject.members.has(one.from);
+    const own = this.#findMessage((one) => one.node === node && one.time >= startedAt && isOfMember(one));
+    if (own?.kind !== "delivered") return [];
+    const text = `receives ${this.#value} from ${own.from}, but its code never sees it`;
+    return [{ time: own.time, record: own.id, node, text }];
+  }
+
+  /** The first such message with the value before the wrong answer. */
+  #findMessage(isWanted: (record: TraceRecord) => boolean): TraceRecord | undefined {
+    const { trace, since, wrong, field } = this.#subject;
     const pattern = createMarkPattern(this.#value, field);
     for (let id = since; id < (wrong[0]?.since ?? 0); id++) {
       const own = trace.record(id);
-      if (own.kind !== "delivered" || own.node !== node || own.time < startedAt || !members.has(own.from)) continue;
-      const text = `receives ${this.#value} from ${own.from}, but its code never sees it`;
-      if (pattern.test(readText(own))) return [{ time: own.time, record: id, node, text }];
+      if ("message" in own && isWanted(own) && pattern.test(readText(own))) return own;
     }
-    return [];
+    return undefined;
+  }
+
+  /** A call with the value whose connection never opened, so that no message to that node has it. */
+  #findAttempt({ node }: Life): CodeFact[] {
+    if (this.#findMessage((one) => one.kind === "sent" && one.to === node)) return [];
+    const { calls = [], unsent = [] } = this.#subject.trace.origins ?? {};
+    const lines = [...calls, ...unsent].flatMap(({ to, stack }) => (to === node && preferProject(stack)[0]) || []);
+    const isCall = ({ kind, holds, place }: Step): boolean =>
+      kind === "pass" &&
+      (holds & Holds.lost) !== 0 &&
+      lines.some(({ file, line }) => file === place.file && place.line <= line && line <= place.lastLine);
+    const call = this.#seen.find((step) => step.life.node !== node && isCall(step));
+    return call ? [this.#reader.tell(call, `tries to send ${this.#value} to ${node}{}. It never gets there`)] : [];
   }
 
   /** True if the wrong answer has read the variable that a step has changed. @param bits  What that read must have held. */
   #isRead({ place, life }: Step, bits = 0): boolean {
     const name = nameRoot(place.name);
-    return this.#asking.some(
-      (step) =>
-        step.life === life &&
-        step.kind === "read" &&
-        nameRoot(step.place.name) === name &&
-        (bits === 0 || (step.holds & bits) !== 0),
-    );
+    const reads = this.#asking.filter((step) => step.life === life && step.kind === "read");
+    return reads.some((step) => nameRoot(step.place.name) === name && (bits === 0 || (step.holds & bits) !== 0));
   }
 
   #findRemoval(life: Life, stores: readonly Step[]): CodeFact[] {
@@ -175,12 +192,9 @@ export class Trail {
   #tellChange(write: Step, words: string): CodeFact[] {
     const callers = this.#reader.listCallers(write);
     const caller = callers.find(({ place }) => place.file !== write.place.file) ?? callers[0];
-    return [
-      { ...this.#reader.tell(write, words), isDecision: true },
-      ...(caller
-        ? [{ ...this.#reader.tell(caller, `calls ${caller.place.name}() for that`), isAside: true } as const]
-        : []),
-    ];
+    const call = caller && this.#reader.tell(caller, `calls ${caller.place.name}() for that`);
+    const change: CodeFact = { ...this.#reader.tell(write, words), isDecision: true };
+    return call ? [change, { ...call, isAside: true }] : [change];
   }
 
   /** The last comparison that looked at the value or its key, on a node that never stored it. */
@@ -207,20 +221,11 @@ export class Trail {
     const store = this.#seen.findLast((step) => this.#has(step, node) && step.time < startedAt && isStored(step));
     if (store === undefined) return [];
     const { trace } = this.#subject;
-    let start = trace.record(store.record);
-    while (
-      start.time <= startedAt &&
-      !(start.node === node && start.id > store.record && isProcessRecord(start) && isStart(start))
-    )
-      start = trace.record(start.id + 1);
-    return [
-      {
-        time: start.time,
-        record: start.id,
-        node,
-        text: `restarts without ${this.#value}, which it had in ${store.place.name}`,
-      },
-    ];
+    const isRestart = (own: TraceRecord): boolean => own.node === node && isProcessRecord(own) && isStart(own);
+    let start = trace.record(store.record + 1);
+    while (start.time <= startedAt && !isRestart(start)) start = trace.record(start.id + 1);
+    const text = `restarts without ${this.#value}, which it had in ${store.place.name}`;
+    return [{ time: start.time, record: start.id, node, text }];
   }
 }
 

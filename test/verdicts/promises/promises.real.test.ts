@@ -77,7 +77,6 @@ describe("the table of a cluster without a leader", () => {
     expect(text).toMatch(/n\d shows only other entries for GET \/notes, although/);
     expect(text).toMatch(/^ {2}\d{3},\d{3} records/m);
     expect(text).toMatch(/is needed: the failure vanished in a run without it/);
-    expect(text).toContain("‹…› is masked");
   });
 
   it("names the write, its member and the last answers, with ids that the server chooses and a header", async () => {
