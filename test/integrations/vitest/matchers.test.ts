@@ -48,7 +48,7 @@ describe("matchers", () => {
     const message = messageOf(() => expect(broken).toHold());
     expect(message).toContain("Expected split (seed 1) to hold: test-one-leader failed at 2.300 s");
     expect(message).toContain("Rule failed: At most one node leads. n2 reported `role: leader`");
-    expect(message).toMatch(/1 {2}2\.000 s {2}fault cut \(partition\)/);
+    expect(message).toMatch(/Context, not shown to be a cause:\n +2\.000 s {2}fault cut \(partition\)/);
     expect(message).toContain("2.000 s              The network splits: n1 on one side, n2 n3 on the other. n1 leads.");
     expect(messageOf(() => expect(broken.result).toHold())).not.toContain("fault cut");
   });
