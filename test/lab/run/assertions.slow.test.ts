@@ -143,13 +143,13 @@ describe("the six functions", () => {
   });
 });
 
-/** Only a kill between its two writes breaks it. With `isFixed`, it repairs the index when it starts. */
-function writeStore(file: string, { isFixed = false, mark = `faultPoint("between the writes")` } = {}) {
+/** Only a kill between its two writes breaks it. When it starts, it repairs the index if the expression `repairsIf` is true. */
+function writeStore(file: string, { repairsIf = "false", mark = `faultPoint("between the writes")` } = {}) {
   const lines = [
     `${IMPORT} import fs from "node:fs"; import { createServer } from "node:http"; import { channel } from "node:diagnostics_channel";`,
     `const read = (file) => (fs.existsSync(file) ? Number(fs.readFileSync(file, "utf8")) : 0);`,
     `let count = read("log");`,
-    isFixed ? `fs.writeFileSync("index", String(count));` : "",
+    `if (${repairsIf}) fs.writeFileSync("index", String(count));`,
     `always(read("index") === count, "the index covers the log");`,
     `sometimes(count > 0, "it starts with data");`,
     `sometimes(count < 0, "the count is negative");`,
@@ -169,7 +169,7 @@ describe("a fault at a marked moment", () => {
   ])("comes before the next statement of %s", async (file, mark, start) => {
     const rest = `${LOAD}\nfaults: [{ kind: kill, ${start}, for: 1s }]`;
     expect((await run(writeStore(file, { mark }), rest)).main?.violation.message).toContain("the index covers the log");
-    expect((await run(writeStore(`fixed-${file}`, { mark, isFixed: true }), rest)).exitCode).toBe(0);
+    expect((await run(writeStore(`fixed-${file}`, { mark, repairsIf: "true" }), rest)).exitCode).toBe(0);
   });
 
   it("holds the answer of a paused process back", async () => {
@@ -187,10 +187,9 @@ describe("a table", () => {
     );
 
   it("finds a bug that needs a rare path and a fault point, and its shrunk file has just those", async () => {
-    table(
-      writeStore("rare.mjs", { mark: `if (rarely("take it slowly")) faultPoint("between the writes")` }),
-      "{ only: [storms], timings: 30 }",
-    );
+    // The store repairs its index after any other kill.
+    const mark = `if (rarely("take it slowly")) { fs.writeFileSync("slow", ""); faultPoint("between the writes"); fs.rmSync("slow"); }`;
+    table(writeStore("rare.mjs", { mark, repairsIf: `!fs.existsSync("slow")` }), "{ only: [storms], timings: 30 }");
     const { stdout, code } = await faultline("run rare.yaml --workers 1");
     expect(code).toBe(1);
     expect(stdout).toMatch(/broken in 1 run +always +the index covers the log +rare\.mjs:5/);
@@ -203,7 +202,7 @@ describe("a table", () => {
   });
 
   it("lists the properties, can require them, and warns of one that is no longer reached", async () => {
-    table(writeStore("listed.mjs", { isFixed: true }), "{ only: [s is killed], timings: 1 }");
+    table(writeStore("listed.mjs", { repairsIf: "true" }), "{ only: [s is killed], timings: 1 }");
     const accepted = await faultline("run listed.yaml --workers 1 --update");
     expect(accepted.code).toBe(0);
     expect(accepted.stdout).toMatch(/reached in 1 run +sometimes +it starts with data +listed\.mjs:6/);
