@@ -72,6 +72,8 @@ export interface RunEvent {
  * third of the time. It is chosen by its place, so that every way to cut a sweep into shards gives the same runs.
  */
 const STRICT_EVERY = 50;
+/** The facts for the page cost about two storms. Most failures come sooner than so many seeds, and should not wait for that. */
+const FACTS_AFTER = 20;
 
 /** Runs a batch. @returns its result; partial only after an abort. */
 export async function runBatch(source: SweepSource, unit: RunRange, options: BatchOptions = {}): Promise<BatchResult> {
@@ -82,7 +84,12 @@ export async function runBatch(source: SweepSource, unit: RunRange, options: Bat
   for (; place < unit.to && !signal.aborted; place++) {
     options.onStart?.(place);
     const scenario = places.resolveScenario(place);
-    const seed = { scenario, place, seed: places.seedOf(place), isFirst: places.findSeedIndex(place) === 0, signal };
+    const index = places.findSeedIndex(place);
+    const turn = {
+      isFirst: index === 0,
+      measuresFacts: index === Math.min(FACTS_AFTER, places.countRunsOf(scenario, { from: 0, to: places.total }) - 1),
+    };
+    const seed = { scenario, place, seed: places.seedOf(place), ...turn, signal };
     const run = await runSeed(source, seed, options.onIncident);
     if (run === undefined) break;
     outcomes.push(run.outcomes);
@@ -98,6 +105,7 @@ interface SeedOptions {
   readonly seed: string;
   /** True for the first seed of its scenario. */
   readonly isFirst: boolean;
+  readonly measuresFacts: boolean;
   readonly signal: AbortSignal;
 }
 
@@ -144,7 +152,7 @@ async function runSeed(
 /** One turn of the loop: run, judge and count. @returns `undefined` if it was aborted. */
 async function runTrial(
   source: SweepSource,
-  { scenario, place, seed, isFirst, signal }: SeedOptions,
+  { scenario, place, seed, isFirst, measuresFacts, signal }: SeedOptions,
 ): Promise<CountedSeed | undefined> {
   const strategy = await findStrategy(source, scenario);
   const judge = await createJudge(source, scenario);
@@ -198,7 +206,7 @@ async function runTrial(
     ...(failures.length > 0 && { drafts: listDrafts(failed, place) }),
   };
   // The facts take a few further runs. The variants of a matrix share them, and a failure does not wait for them.
-  const needsFacts = isFirst && failures.length === 0 && isFirstVariant(source.plan, scenario);
+  const needsFacts = measuresFacts && failures.length === 0 && isFirstVariant(source.plan, scenario);
   const facts = needsFacts ? await strategy.listFacts?.() : undefined;
   const whole = {
     ...tally,
