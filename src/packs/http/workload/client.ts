@@ -16,6 +16,7 @@ import { formatKey, Prepared } from "./session.ts";
 import { Setup, START_WAIT_MS } from "./setup.ts";
 import { reportShortfall } from "./shortfall.ts";
 import { toStep } from "./sql-step.ts";
+import { Standstill } from "./standstill.ts";
 import { startStepProber } from "./step-prober.ts";
 import { StepRunner, type StepContext, type StepEnd } from "./step-runner.ts";
 import { StepVerdicts } from "./step-verdicts.ts";
@@ -99,7 +100,10 @@ export function startClient(env: NodeEnv, config: HttpClientConfig): RunningProg
   }
   return {
     control(order) {
-      if (order.type === "workload.resume") rounds?.resume();
+      if (order.type === "workload.resume") {
+        runner.standstill = team.standstill ??= new Standstill(config.clients);
+        rounds?.resume();
+      }
       if (order.type === "workload.rest") rounds?.rest();
       if (order.type === "workload.abandon") runner.abandoner.send(steps);
       if (order.type === "workload.members") runner.follow(order);

@@ -175,6 +175,10 @@ export class Requester {
     this.#agent.followOrStay(url, place);
   }
 
+  moveOn(url: URL): void {
+    this.#agent.moveOn(url);
+  }
+
   close(): void {
     this.#agent.close();
   }

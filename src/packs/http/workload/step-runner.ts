@@ -21,6 +21,7 @@ import { WITHIN_MS, type Step } from "./steps.ts";
 import type { Result } from "./user-agent.ts";
 import type { Random } from "../../../ports/random.ts";
 import { Abandoner } from "./abandoner.ts";
+import type { Standstill } from "./standstill.ts";
 
 /** A request after its last attempt. */
 export interface Exchange {
@@ -60,6 +61,8 @@ export class StepRunner {
   clients = 1;
   /** True lets it choose its next node after any failure, as the clients of a history do. Otherwise all may end up at standbys. */
   seeksLeader = false;
+  /** Present once the run goes on beyond its end. */
+  standstill: Standstill | undefined;
   /** False for an auditor, whose requests are no part of the load. */
   recordsOperations = true;
   /** Receives each request after its last attempt. */
@@ -121,7 +124,9 @@ export class StepRunner {
             ...(isReadStep(step) && !isReadRequest(step.request) && { isRead: true }),
             ...(context.followsFailure && { followsFailure: true }),
           };
-          if ((asked !== false || (this.seeksLeader && result.node !== undefined)) && outcome !== "ok")
+          const isStuck = this.standstill?.note(step.request, { client: this.#client, isServed: outcome === "ok" });
+          if (isStuck === true && result.node !== undefined) this.#requester.moveOn(request.url);
+          else if ((asked !== false || (this.seeksLeader && result.node !== undefined)) && outcome !== "ok")
             this.#requester.followOrStay(request.url, { client: this.#client, clients: this.clients });
           if (this.recordsOperations)
             observer.complete(operation, outcome, value === undefined ? facts : { ...facts, value });

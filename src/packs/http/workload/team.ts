@@ -4,6 +4,7 @@ import { requireMachine } from "../wire.ts";
 import type { RoundGuard } from "./round-guard.ts";
 import type { Prepared } from "./session.ts";
 import type { Lockstep } from "./collisions.ts";
+import type { Standstill } from "./standstill.ts";
 
 export interface Team {
   /** Absent until the steps of `setup` have ended. */
@@ -14,6 +15,7 @@ export interface Team {
   guard?: RoundGuard;
   /** True once a fault has made the clients rest. Their rate then says nothing about their number. */
   hadLull?: true;
+  standstill?: Standstill;
   /** Sums over the clients that have ended. */
   readonly ended: { clients: number; rounds: number; missedRounds: number; busyMs: number; unsentRounds: number };
 }

@@ -126,7 +126,12 @@ export class UserAgent {
     const shift = count % 2 === 0 ? Math.floor(client / count) : 0;
     const areFew = clients >= count && clients < 2 * count;
     if (areFew ? client < count : (client + shift) % 2 === 1) this.#home = client;
-    else this.#kept.get(url.origin)?.close();
+    else this.moveOn(url);
+  }
+
+  /** Its next request goes to the next node of the host. */
+  moveOn(url: URL): void {
+    this.#kept.get(url.origin)?.close();
   }
 
   /** Goes back to its first node if that has been restarted. All clients leave a node that is down, and nobody would ask it again. */
