@@ -5,6 +5,7 @@ import type { ClusterExplanation } from "../results/cluster-explanation.ts";
 import type { Explanation } from "../results/explanation.ts";
 import { CRASH_RULES, isHopelessStart } from "../results/findings.ts";
 import type { RunResult } from "../results/result.ts";
+import { readShrinking } from "../results/shrinking.ts";
 import type { Origins } from "../trace/origins.ts";
 import type { Trace } from "../trace/trace.ts";
 
@@ -64,7 +65,8 @@ async function addNeeds(
   { result, trace, addCode }: NotedRun,
   findRelated: () => Related | undefined,
 ): Promise<RunResult> {
-  const related = result.outcome === "violated" && result.faults.length > 0 ? findRelated() : undefined;
+  const hasWrittenFaults = result.faults.length > 0 && readShrinking(result) === undefined;
+  const related = hasWrittenFaults && result.outcome === "violated" ? findRelated() : undefined;
   if (related === undefined) return result;
   // The run without faults is also the contrast of a service's answers, so it keeps its records if those will be read.
   if (addCode !== undefined && trace !== undefined && isComparable(related.loaded, trace)) await findControl(related);

@@ -1,7 +1,8 @@
 // Marks each written fault of a failed run as needed or not. The faults keep their times, and the run that is shown keeps all of them.
 //
 // Leaving out one fault at a time would clear them all if either of two is enough. So the list is reduced, and the earlier faults
-// are preferred, since a run shows the first violation of its kind.
+// are preferred, since a run shows the first violation of its kind. An early fault may only shift the timing of a later one, so it
+// must also be missed at other seeds.
 import { ddmin } from "../data/ddmin.ts";
 import { hasComparedStep } from "../lab/scenario/check-list-rules.ts";
 import { isStartOrder } from "../lab/scenario/start-order.ts";
@@ -13,6 +14,7 @@ import { failsWithout, type ControlOptions, type FailedScenario, type Necessity 
 
 /** The trials may simulate so many events together, if each is as large as the failed run. Their number stays within these bounds. */
 const TRIALS = { events: 1_000_000, min: 6, max: 60 };
+const OTHER_SEEDS = 3;
 
 /** @returns the same result if the shrinker has judged its faults already, or if no further run can. */
 export async function markNeededFaults(failed: FailedScenario, options: ControlOptions): Promise<RunResult> {
@@ -32,15 +34,20 @@ export async function markNeededFaults(failed: FailedScenario, options: ControlO
 
   const trialsMax = Math.min(TRIALS.max, Math.max(TRIALS.min, Math.floor(TRIALS.events / result.counts.events)));
   const answers: (Necessity | "not tried")[] = [];
-  const failsWith = async (kept: readonly string[]): Promise<boolean> => {
+  const failsWith = async (kept: readonly string[], seed = result.seed): Promise<boolean> => {
     const removed = kept.length === 0 ? "all" : tested.flatMap(({ id }) => (kept.includes(id) ? [] : id));
     const mayTry = answers.length < trialsMax && !answers.includes("unknown");
-    answers.push(mayTry ? await failsWithout(failed, removed, options) : "not tried");
+    answers.push(mayTry ? await failsWithout({ written, result: { ...result, seed } }, removed, options) : "not tried");
     return answers.at(-1) === "fails too";
   };
-  const needed = (await failsWith([])) ? [] : await ddmin(suspects, async (kept) => kept.length > 0 && failsWith(kept));
+  let needed = (await failsWith([])) ? [] : await ddmin(suspects, async (kept) => kept.length > 0 && failsWith(kept));
   if (answers.includes("unknown")) return result;
   if (!answers.includes("not tried")) {
+    for (const id of needed.slice(0, -1))
+      for (let other = 1; other <= OTHER_SEEDS && needed.includes(id); other++) {
+        const fewer = needed.filter((own) => own !== id);
+        if (await failsWith(fewer, `timing.${other}`)) needed = fewer;
+      }
     const mark = (fault: FaultOutcome): FaultOutcome =>
       tested.includes(fault) ? { ...fault, isNeeded: needed.includes(fault.id) } : fault;
     return { ...result, faults: result.faults.map(mark) };

@@ -25,7 +25,6 @@ const OTHERS = [
   ...(IS_SUPPORTED ? ["lagging-successor", "partial-write"] : []),
 ];
 const ATTEMPTS_MAX = 48;
-const SHRINK_RUNS = 10;
 
 /** The delay and the wrong clock last through the violation. The others drop messages and end a process before the real faults. */
 function listIrrelevant([first = "", second = "", third = ""]: readonly string[]): object[] {
@@ -74,7 +73,13 @@ async function expectOnlyRealCauses(run: Required<FinishedRun>): Promise<Cluster
 async function expectAlsoAfterShrinking(name: string): Promise<void> {
   const { loaded, seed, run } = await findFailure(name);
   await expectOnlyRealCauses(run);
-  const finding = await shrinkFailure(loaded, { seed, judge: judgeViolations, known: run, runs: SHRINK_RUNS });
+  const finding = await shrinkFailure(loaded, {
+    seed,
+    judge: judgeViolations,
+    known: run,
+    goal: "cause",
+    limitsEvents: true,
+  });
   await expectOnlyRealCauses(finding!.run);
 }
 

@@ -111,7 +111,7 @@ function formatHead({ scenario, rows }: SuiteResult): string[] {
 
 function formatCommands(
   { title, run, state, reason, sameFailure }: SuiteIncident,
-  { table, explained }: EndedSuite,
+  { result, table, explained }: EndedSuite,
 ): string[] {
   if (run === undefined || state !== "failed") return [];
   if (sameFailure !== undefined) {
@@ -127,9 +127,11 @@ function formatCommands(
   const example = alike[0]?.run?.command;
   const others = `${plural(alike.length, "more row")} failed in the same way. Open the timeline of such a row by its seed:`;
   const shown = explained.find(({ seed }) => seed === run.seed);
+  const isUntold = shown === undefined && result.rows.some(({ isStorm, worst }) => isStorm && worst?.seed === run.seed);
   return [
     `  replay ${run.command}`,
     ...formatShrunkFile(shown),
+    ...(isUntold ? ["  This storm was not shrunk or explained. Its replay command does both."] : []),
     ...(run.report === undefined ? [] : [`  report ${run.report}`]),
     ...(example === undefined ? [] : [`  ${others}`, `    ${example} --open`]),
   ];

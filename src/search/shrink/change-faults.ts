@@ -1,6 +1,6 @@
 // Steps of shrinking that change the remaining faults: they move them to other calls, or weaken them.
 import type { FaultInput } from "../../lab/scenario/model.ts";
-import { isStartOrder } from "../../lab/scenario/start-order.ts";
+import { isStartOrder, listTestedFaults } from "../../lab/scenario/start-order.ts";
 import { isAtCall, readAtCall } from "../../sim/faults/trigger.ts";
 import type { Plain } from "../../data/plain.ts";
 import { inheritGenerated } from "../../plans/generated-faults.ts";
@@ -17,6 +17,8 @@ import { listWeakerFaults, withCallShifted } from "./weaken.ts";
 
 const CALLS_TRIED = 8;
 const FAULTS_TRIED = 5;
+/** About as long as the first retries of a client take together. */
+const HOLD = "1s";
 /** Numbers of the calls at which a pair of faults is tried. The second fault often hits the retry that the first one causes. */
 const FIRST_CALLS = [
   [1, 2],
@@ -39,9 +41,19 @@ export async function keepOneSite(shrinker: Reducer): Promise<boolean> {
       if (await failsWith(middle)) enough = middle;
       else tooFew = middle;
     }
-    return isRepetition(shrinker.best);
+    return isRepetition(shrinker.best) && !(await holdOnce(shrinker));
   }
   return false;
+}
+
+/** The retries after many errors may only add up to a delay, which one hold of that call gives too. @returns true if it does. */
+async function holdOnce(shrinker: Reducer): Promise<boolean> {
+  const { best } = shrinker;
+  const [first] = listTestedFaults(best);
+  if (first === undefined || best.explore?.without?.includes("delays") === true) return false;
+  const { at, optional } = first;
+  const hold = { id: "hold", kind: "hold", at, for: HOLD, ...(optional !== undefined && { optional }) } as FaultInput;
+  return shrinker.tryChanged(inheritGenerated(withOnlyFaults(best, [hold]), [[first.id, hold.id]]), "one delay");
 }
 
 /** A fault that causes a retry moves the numbers of later calls, so it can only go with that shift. */

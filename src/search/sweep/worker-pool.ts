@@ -111,7 +111,7 @@ export class WorkerPool implements Executor {
         });
         if (!("reason" in outcome)) {
           this.#idle.push(worker);
-          return outcome.type === "answered" && !isStopped() ? outcome.answer : undefined;
+          return outcome.type === "answered" ? outcome.answer : undefined;
         }
         this.#all.delete(worker);
         if (isStopped()) break;

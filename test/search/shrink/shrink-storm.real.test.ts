@@ -2,7 +2,8 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, rmSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import type { RunResult } from "../../../src/results/result.ts";
@@ -106,4 +107,16 @@ it("names no cause after Ctrl-C, and prints a command that finishes the shrinkin
   const { faults, found } = parse(store.read("small.yaml"));
   expect(found.needs).toEqual([faults[0].id]);
   expect(found.unfinished).toBeUndefined();
+});
+
+it("fails a test with a plan with the story of its shrunk run", () => {
+  const { write, node } = createStore();
+  const entry = pathToFileURL(resolve("dist/integrations/node-test/index.js"));
+  write(
+    "db.test.mjs",
+    `import { simTest } from "${entry.href}";\nsimTest("db", { scenario: "plan.yaml", seeds: "1..5" });\n`,
+  );
+  const { code, text } = node("--test", "db.test.mjs");
+  expect(code).toBe(1);
+  expect(text).toMatch(/✗ plan › seed \d[^]*Shrunk from \d+ faults to 1\.[^]*shrunk .*reports\/plan-storm-\d\.yaml/);
 });

@@ -58,6 +58,26 @@ describe("shrinking", () => {
     expect(shrunk.runs).toBeLessThan(60);
   });
 
+  it.each([
+    ["gives one hold for resets that only add up to a delay", true, ["hold"]],
+    ["keeps as many resets as a leak needs", false, ["reset", "reset", "reset", "reset", "reset"]],
+  ])("%s", async (_, isDelay, kinds) => {
+    const reset = (_: unknown, i: number) => ({
+      id: `r${i}`,
+      kind: "reset",
+      at: { before: "a -> b SET *", nth: i + 1 },
+    });
+    const target = { fingerprint: "twice", time: 59_990_000 };
+    const fails = ({ faults = [] }: ScenarioInput) => faults.length >= 5 || (isDelay && faults[0]?.kind === "hold");
+    const shrunk = await shrink({
+      input: { ...input, expect: [], faults: Array.from({ length: 12 }, reset) as FaultInput[] },
+      target,
+      goal: "cause",
+      attempt: (candidate) => Promise.resolve(fails(candidate) ? target : "passes"),
+    });
+    expect(shrunk.input.faults?.map(({ kind }) => kind)).toEqual(kinds);
+  });
+
   it("runs no candidate twice", async () => {
     const asked: string[] = [];
     await shrink({
