@@ -26,6 +26,8 @@ const START_RECORDS = 2_000;
 const CHANCES = { recent: 0.5, withoutDelays: 0.4 };
 /** The longest delay of a timing: a quarter of the time until the failure, within these bounds. */
 const DELAY = { share: 1 / 4, min: 300_000, max: 5_000_000 };
+/** A fault at a call tries so many calls in a row. */
+const CALLS_TRIED = 3;
 /** The multiples of this number spread evenly over an interval, however many are taken. */
 const GOLDEN_RATIO = 0.618_033_988_75;
 
@@ -124,7 +126,7 @@ export function chooseTiming(
   const delayMax = Math.min(DELAY.max, Math.max(DELAY.min, length * DELAY.share));
   const delay = Math.floor((((attempt * GOLDEN_RATIO) % 1) * delayMax) / 1_000) * 1_000;
   const renamings = listRenamings(input, course, change);
-  return { delay, rename: renamings[attempt % renamings.length] };
+  return { delay, skippedCalls: attempt % CALLS_TRIED, rename: renamings[attempt % renamings.length] };
 }
 
 /** The removed faults may have given the nodes their roles. If the leader is known, it is followed. Otherwise the nodes take turns. */

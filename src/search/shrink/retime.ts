@@ -36,6 +36,8 @@ export interface Change {
 export interface Timing {
   /** Delays all faults, so that they meet timers and requests in other phases. */
   readonly delay?: Micros;
+  /** A fault that counts its calls from a time lets so many pass. The first call after a pause is a prepare, and never a commit. */
+  readonly skippedCalls?: number;
   /** Gives the faults after the change other nodes. */
   readonly rename?: ((node: string) => string) | undefined;
   /** The ids of the faults that the user wrote, which stay as they are. */
@@ -66,7 +68,7 @@ export function findChangeTime({ removed, cut }: Change, { of }: Course): Micros
 
 /** @param course  Of the run of `input`. */
 export function retime(input: ScenarioInput, course: Course, change: Change & Timing): Retimed {
-  const { removed, cut, delay = 0, rename, written = [] } = change;
+  const { removed, cut, delay = 0, skippedCalls = 0, rename, written = [] } = change;
   const { of, run } = course;
   const { faults = [] } = input;
   const startsAt = Math.min(course.readyAt, ...faults.flatMap((fault) => (isMovable(fault) ? of(fault).from : [])));
@@ -89,7 +91,7 @@ export function retime(input: ScenarioInput, course: Course, change: Change & Ti
 
     function shift(own: FaultInput): FaultInput {
       const isAsBefore = !isAfterChange && delay === 0;
-      return isAsBefore || findFollowed(own) !== undefined ? own : moveFault(own, move, course);
+      return isAsBefore || findFollowed(own) !== undefined ? own : moveFault(own, course, { move, skippedCalls });
     }
   };
 
@@ -98,7 +100,7 @@ export function retime(input: ScenarioInput, course: Course, change: Change & Ti
     const { until: _, ...pinned } = pinFault(fault, run) ?? fault;
     const lasts = fault.for !== undefined || fault.until !== undefined;
     const length = lasts && { for: formatDuration(Math.max(MS, roundUp(move(to) - move(from), MS))) };
-    return moveFault({ ...pinned, ...length }, move, course);
+    return moveFault({ ...pinned, ...length }, course, { move, skippedCalls });
   };
 
   /** Loosens a fault from those on the other side of the cut. */
@@ -177,7 +179,11 @@ function moveLoad(input: ScenarioInput, move: Move): ScenarioInput {
 }
 
 /** For a fault that follows no other one. Its start then no longer depends on the run before it. */
-function moveFault(fault: FaultInput, move: Move, course: Course): FaultInput {
+function moveFault(
+  fault: FaultInput,
+  course: Course,
+  { move, skippedCalls }: { readonly move: Move; readonly skippedCalls: number },
+): FaultInput {
   const { at, until, since } = fault;
   const { from } = course.of(fault);
   const hasOrigin = since === "served" || since === "ready";
@@ -193,7 +199,7 @@ function moveFault(fault: FaultInput, move: Move, course: Course): FaultInput {
   if (at.nth === undefined && at.since === undefined) return moved;
   const { nth: _, ...call } = forAnyClient(at, course);
   const wait = Math.max(MS, Math.floor((move(from) - origin - CALL_LEAD) / MS) * MS);
-  return { ...moved, at: { ...call, since: formatDuration(wait) } };
+  return { ...moved, at: { ...call, since: formatDuration(wait), ...(skippedCalls > 0 && { nth: skippedCalls + 1 }) } };
 }
 
 /** The client that made the call may be at another node now. */
