@@ -17,7 +17,7 @@ const SIGNATURES_MAX = { explained: 20, shrunk: 5 };
 export interface StoryOptions {
   /** In the plan's order. */
   readonly scenarios: readonly LoadedScenario[];
-  /** True if the sweep ends at a failure, whose story is then wanted on the console. */
+  /** True if the sweep ends at a failure, whose story is then printed. */
   readonly isBailing?: boolean;
   /** Absent without a report. `write` gets the index of the run's scenario, and returns the run's folder. */
   readonly output?: {
