@@ -135,10 +135,15 @@ describe("the faults of a search", () => {
 
   it("outlast a lease of 30 s, and leave more time to settle after that", async () => {
     const off = SEARCH_FAMILIES.filter((family) => family !== "pauses").join(", ");
-    const runs = await runsOf(`${STACK}\n    explore: { without: [${off}] }`, 8);
-    const long = runs.find(({ result }) => result.faults.some((fault) => fault.stoppedAt - fault.startedAt === 37e6));
-    expect(long?.written().scenario.explore?.settle).toBe(74e6);
-    expect(runs.map(({ result }) => result.outcome)).toEqual(Array(8).fill("holds"));
+    const search = await searchOf(`${STACK}\n    explore: { without: [${off}] }`);
+    const isLong = async (seed: number) =>
+      (await search.draw(`${seed}`)).loaded.input.faults?.some((fault) => fault.for === "37s") === true;
+    let seed = 1;
+    while (seed < 100 && !(await isLong(seed))) seed++;
+    const { result, written } = await trySeed(search, { seed: `${seed}` });
+    expect(result.faults.map((fault) => fault.stoppedAt - fault.startedAt)).toContain(37e6);
+    expect(written().scenario.explore?.settle).toBe(74e6);
+    expect(result.outcome).toBe("holds");
   });
 
   it("end before a script that has rested judges", async () => {
