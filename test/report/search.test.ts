@@ -23,6 +23,12 @@ describe("a search", () => {
     expect(dropped.messages.rows.length).toBe(result.counts.dropped);
   });
 
+  it("takes a link as the page prints it, and only the whole id of a fault", () => {
+    const { count } = searchModel(model, "n1->n3");
+    for (const query of ["n1 → n3", "n1 -> n3"]) expect(searchModel(model, query).count).toBe(count);
+    expect(searchModel(model, "dropped cause:cu").count).toBe(0);
+  });
+
   it("finds states, calls, faults and violations by what they say", () => {
     const term = searchModel(model, "kind:state term:2 leader").found;
     expect(term.map(({ who, title }) => `${who} ${title}`)).toEqual(["n3 role: leader, term 2"]);
