@@ -48,11 +48,10 @@ describe.skipIf(!hasChromium)("the variables of a run in a browser", () => {
     const summary = await page.locator("#beliefs tr:has-text('isLeader') td").all();
     const marked = await Promise.all(summary.map(async (cell) => (await cell.locator("mark").count()) > 0));
     expect(marked.filter(Boolean)).toHaveLength(2);
-    for (const link of ["#beliefs li a", ".steps a.bad"]) {
-      await page.click("#views >> text=Summary");
-      await page.locator(link).first().click();
-      await expect.poll(() => page.innerText("#source h3")).toContain("peer.mjs:38");
-    }
+    await page.click("#views >> text=Summary");
+    expect(await page.locator(".steps a:has-text('receives the answer')").count()).toBe(2);
+    await page.locator(".steps a:has-text('sets isLeader to true')").last().click();
+    await expect.poll(() => page.innerText("#source h3")).toContain("peer.mjs:38");
     const time = await cursorOf(page);
     expect(await page.locator(".folder[aria-expanded=true]").count()).toBeGreaterThanOrEqual(2);
 

@@ -37,7 +37,7 @@ function describeFact(fact: CodeFact, run: ClusterRun): AccountStep {
   if (delivery === undefined) return step;
   const receipt = describeReceipt(delivery, run, { action: maskSecrets(fact.text) });
   const marks = receipt.marks.map((arrow) => ({ ...arrow, text: step.marks[0]?.text ?? "" }));
-  return { ...receipt, marks, ...(step.place && { place: step.place }) };
+  return { ...receipt, marks, ...(step.place && { place: step.place, isInCode: true }) };
 }
 
 export function listFactLines(facts: readonly CodeFact[] = []): CodeLine[] {

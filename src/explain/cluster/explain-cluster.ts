@@ -134,7 +134,9 @@ export function explainCluster(
   const succession = isContested ? [] : describeLeaders(run, leaders, { core, from: first, to: noticed });
   // What the code has decided says more than an inference.
   const hasDecision = trace.origins?.facts?.some(({ isDecision }) => isDecision) === true;
-  const isKept = (step: AccountStep): boolean => !(hasDecision && isInference(step));
+  const isRetold = ({ record, text, isBad }: AccountStep): boolean =>
+    isBad !== true && ofCode.some((own) => own.record === record && own.text.startsWith(text.slice(0, -1)));
+  const isKept = (step: AccountStep): boolean => !(hasDecision && isInference(step)) && !isRetold(step);
   const all = [...faultSteps, ...[...core.steps, ...succession].filter(isKept), ...ofCode, ...findDiscard(run, core)];
   const steps = orderSteps(all.map((step) => groundStep(step, run)));
 
