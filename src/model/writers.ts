@@ -30,7 +30,13 @@ export function inferWriters(answers: readonly Answer[], signs: LeaderSigns): Wr
   const writes = answers.filter(({ isWrite }) => isWrite);
   const settled = keepSettled(writes);
   const steps = listWords([...new Set(settled.filter(isAcknowledged).map(({ step }) => step))]);
-  const refusing = findRefusingStandbys(settled, steps) ?? findRivals(writes);
+  const rivals = findRivals(writes);
+  const overloaded = findOverloadedServer(settled);
+  if (overloaded !== undefined && rivals === undefined) {
+    const reason = `${overloaded} acknowledged few writes, and failed most as the other nodes did`;
+    return { writers: { source: "unknown", reason }, doStandbysRefuse: false };
+  }
+  const refusing = findRefusingStandbys(settled, steps) ?? rivals;
   if (refusing !== undefined) return { writers: measured("one", refusing), doStandbysRefuse: true };
   return { writers: inferWithoutRefusals(settled, steps, signs), doStandbysRefuse: false };
 }
@@ -59,6 +65,16 @@ function keepSettled(writes: readonly Answer[]): Answer[] {
   const last = writes.findLast(isAcknowledged);
   if (first === undefined || last === undefined) return [];
   return writes.filter(({ time }) => 2 * time >= first.time + last.time && time <= last.time);
+}
+
+/** The probes may overload a slow service. Nearly all writes then time out at each node, and a lucky one shows no leader. */
+function findOverloadedServer(writes: readonly Answer[]): string | undefined {
+  const [server, other] = listServers(writes);
+  if (server === undefined || other !== undefined) return undefined;
+  const failures = writes.filter(({ isServed }) => !isServed);
+  const ofOthers = new Set(failures.flatMap(({ asked, text }) => (asked === server ? [] : text)));
+  const alike = failures.filter(({ asked, text }) => asked === server && ofOthers.has(text));
+  return alike.length > writes.filter(isAcknowledged).length ? server : undefined;
 }
 
 /** @returns the evidence that one node at a time acknowledges writes, while the others refuse or redirect them. */

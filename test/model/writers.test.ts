@@ -44,6 +44,8 @@ describe("the writers of a group", () => {
     ["two equals that wait for each other", ["22222222", "11111111"], "all"],
     ["equals that start late", ["++++++++", "--++++++", "---+++++"], "all"],
     ["one node that clients ask", ["++++++++", "        "], "unknown"],
+    ["equals that are overloaded", ["+-----------+", "-------------"], "unknown"],
+    ["a leader with many conflicts", ["+xxx+xxx+xxx+", "-------------"], "one"],
     ["no acknowledgement", ["--------", "--------"], "unknown"],
   ])("are known for %s", (_, texts, writers) => {
     expect(infer(texts)).toBe(writers);
