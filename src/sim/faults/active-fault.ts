@@ -158,14 +158,12 @@ export class ActiveFault implements FaultContext<FaultSpec> {
   readonly #onTrigger = (trigger?: Trigger): void => {
     if (this.#phase !== "waiting") return;
     this.#stopWaiting?.();
-    const targets = this.#kind.defaultTargets(this.spec, trigger ?? { node: "", text: "" });
+    const named = this.#kind.groups(this.spec).flat();
+    // A partition names its nodes in fields of its own.
+    const hasOwnTargets = trigger === undefined && named.length > 0 && !named.some((one) => CALL_ROLES.includes(one));
+    const targets = hasOwnTargets ? undefined : this.#kind.defaultTargets(this.spec, trigger ?? { node: "", text: "" });
     if (trigger === undefined && targets !== undefined) return this.stop();
-    const isAimed =
-      targets !== undefined ||
-      this.#kind
-        .groups(this.spec)
-        .flat()
-        .some((one) => CALL_ROLES.includes(one));
+    const isAimed = targets !== undefined || named.some((one) => CALL_ROLES.includes(one));
     // A sign that only ends a wait says nothing about the fault.
     if (isAimed || trigger?.isSign !== true) this.#trigger = trigger;
     this.spec = { ...this.spec, ...targets };

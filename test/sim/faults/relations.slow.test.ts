@@ -81,6 +81,12 @@ it("starts a fault without its step after `within`, unless it needs the step for
   expect([cut.startedAt, next.startedAt]).toEqual([3 * SECOND, -1]);
 });
 
+it("starts a partition with groups after `within`", async () => {
+  const never = "at: { before: n1 point nowhere, since: 2s, within: 1s }, for: 10ms, optional: true";
+  const { cut } = await play(`{ id: cut, kind: partition, shape: split, groups: [[n2], [rest]], ${never} }`);
+  expect(cut.startedAt).toBe(3 * SECOND);
+});
+
 it("counts from the first acknowledged write with since: served", async () => {
   const { cut } = await play("{ id: cut, kind: pause, node: n1, since: served, at: 1s, for: 10ms }");
   expect(cut.origin).toBeGreaterThan(0);
