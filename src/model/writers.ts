@@ -11,6 +11,9 @@ import { listWords } from "../text/words.ts";
 import type { Answer } from "./answers.ts";
 import type { Fact } from "./model.ts";
 
+/** How clients word a request that got no answer in time. */
+const TIMEOUT = /time(d ?)?out|no answer/i;
+
 export interface WriterFacts {
   readonly writers: Fact<Writers>;
   /** True if standbys were seen to refuse or redirect writes. Any acknowledgement then shows a writer, even one that follows a call to a peer. */
@@ -30,13 +33,11 @@ export function inferWriters(answers: readonly Answer[], signs: LeaderSigns): Wr
   const writes = answers.filter(({ isWrite }) => isWrite);
   const settled = keepSettled(writes);
   const steps = listWords([...new Set(settled.filter(isAcknowledged).map(({ step }) => step))]);
-  const rivals = findRivals(writes);
-  const overloaded = findOverloadedServer(settled);
-  if (overloaded !== undefined && rivals === undefined) {
-    const reason = `${overloaded} acknowledged few writes, and failed most as the other nodes did`;
+  if (areOverloaded(settled)) {
+    const reason = "most writes timed out without faults, also at the nodes that acknowledged some";
     return { writers: { source: "unknown", reason }, doStandbysRefuse: false };
   }
-  const refusing = findRefusingStandbys(settled, steps) ?? rivals;
+  const refusing = findRefusingStandbys(settled, steps) ?? findRivals(writes);
   if (refusing !== undefined) return { writers: measured("one", refusing), doStandbysRefuse: true };
   return { writers: inferWithoutRefusals(settled, steps, signs), doStandbysRefuse: false };
 }
@@ -67,14 +68,11 @@ function keepSettled(writes: readonly Answer[]): Answer[] {
   return writes.filter(({ time }) => 2 * time >= first.time + last.time && time <= last.time);
 }
 
-/** The probes may overload a slow service. Nearly all writes then time out at each node, and a lucky one shows no leader. */
-function findOverloadedServer(writes: readonly Answer[]): string | undefined {
-  const [server, other] = listServers(writes);
-  if (server === undefined || other !== undefined) return undefined;
-  const failures = writes.filter(({ isServed }) => !isServed);
-  const ofOthers = new Set(failures.flatMap(({ asked, text }) => (asked === server ? [] : text)));
-  const alike = failures.filter(({ asked, text }) => asked === server && ofOthers.has(text));
-  return alike.length > writes.filter(isAcknowledged).length ? server : undefined;
+/** The probes may overload a slow service. Nearly all writes then time out at each node, and the lucky ones show no leader. */
+function areOverloaded(writes: readonly Answer[]): boolean {
+  const servers = listServers(writes);
+  const late = writes.filter(({ asked, isServed, text }) => servers.includes(asked) && !isServed && TIMEOUT.test(text));
+  return late.length > writes.filter(isAcknowledged).length;
 }
 
 /** @returns the evidence that one node at a time acknowledges writes, while the others refuse or redirect them. */

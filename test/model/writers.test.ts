@@ -7,7 +7,7 @@ import { inferWriters, withAcceptedLeader, withDeclaredWriters } from "../../src
 const SECOND = 1_000_000;
 
 /**
- * One text for each node, with one letter for each second. `+` is acknowledged alone, `-` is refused, `x` gets a conflict, a digit is
+ * One text for each node, with one letter for each second. `+` is acknowledged alone, `-` is refused, `x` gets a conflict, `t` times out, a digit is
  * acknowledged after a call to that node, `q` after calls to all others, and a blank is no request.
  */
 function answer(...texts: string[]): Answer[] {
@@ -15,11 +15,17 @@ function answer(...texts: string[]): Answer[] {
   const all = texts.flatMap((text, i) =>
     text.split("").flatMap((letter, second) => {
       const node = nodes[i]!;
-      const isServed = !"-x".includes(letter);
+      const isServed = !"-xt".includes(letter);
       const called = letter === "q" ? nodes.filter((own) => own !== node) : /\d/.test(letter) ? [`n${letter}`] : [];
       const time = second * SECOND + i * 1_000;
       const write = { step: "POST /", isWrite: true, isProbe: false, record: 1, asked: node, server: node };
-      const outcome = { isServed, isAcknowledged: isServed, text: letter, called, consulted: called.slice(0, 1) };
+      const outcome = {
+        isServed,
+        isAcknowledged: isServed,
+        text: letter === "t" ? "timeout after 2s" : letter,
+        called,
+        consulted: called.slice(0, 1),
+      };
       return letter === " " ? [] : { ...write, ...outcome, begunAt: time, time };
     }),
   );
@@ -44,7 +50,9 @@ describe("the writers of a group", () => {
     ["two equals that wait for each other", ["22222222", "11111111"], "all"],
     ["equals that start late", ["++++++++", "--++++++", "---+++++"], "all"],
     ["one node that clients ask", ["++++++++", "        "], "unknown"],
-    ["equals that are overloaded", ["+-----------+", "-------------"], "unknown"],
+    ["equals that are overloaded", ["+ttttttttttt+", "ttttttttttttt"], "unknown"],
+    ["overloaded equals with a lucky write each", ["+tttttttt+ttt", "tttttttttttt+"], "unknown"],
+    ["standbys that hang", ["++++++++", "tttttttt"], "one"],
     ["a leader with many conflicts", ["+xxx+xxx+xxx+", "-------------"], "one"],
     ["no acknowledgement", ["--------", "--------"], "unknown"],
   ])("are known for %s", (_, texts, writers) => {
