@@ -71,9 +71,10 @@ describe.runIf(IS_SUPPORTED)("the crash of a cluster's member", () => {
 
   it("has no step for a fault that shrinking has not shown to be needed", async () => {
     const { result, trace } = await crash(PANIC, "faults: [{ id: a, kind: kill, node: n3, at: 1s }]");
+    expect(explainCluster({ result, trace })).toMatchObject({ context: [], omitted: { unneeded: 1 } });
     const scenario = { ...(result.scenario as object), found: { seed: "1", runsWithout: { a: 1 } } };
-    expect(explainCluster({ result, trace })?.context).toHaveLength(1);
-    expect(explainCluster({ result: { ...result, scenario }, trace })).toMatchObject({
+    const faults = result.faults.map(({ isNeeded: _, ...undecided }) => undecided);
+    expect(explainCluster({ result: { ...result, scenario, faults }, trace })).toMatchObject({
       steps: [{ isBad: true }],
       context: [{ time: 1_000_000 }],
     });

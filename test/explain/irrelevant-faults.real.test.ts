@@ -78,7 +78,8 @@ async function expectAlsoAfterShrinking(name: string): Promise<void> {
     judge: judgeViolations,
     known: run,
     goal: "cause",
-    limitsEvents: true,
+    // As `faultline shrink` does, which goes on where a storm's own limit has stopped.
+    runs: 200,
   });
   await expectOnlyRealCauses(finding!.run);
 }

@@ -65,6 +65,8 @@ describe("a stall", () => {
         faults,
         duration: "30s",
         checks: "all",
+        // That rule would find the stall by itself.
+        skipChecks: ["work-resumes"],
         finally: [{ request: "GET http://w/jobs", equals: length, wait: "5s" }],
       });
 

@@ -49,6 +49,6 @@ it("judges and explains late writes with the run, its baseline, its variables an
   expect(code).toBe(1);
   expect(counts).toEqual([4]);
   expect(JSON.parse(readFileSync(join(folder, "billing-draft-1/result.json"), "utf8"))).toMatchObject({
-    explanation: { trials: { partition: "needed" } },
+    faults: [{ kind: "partition", isNeeded: true }],
   });
 });

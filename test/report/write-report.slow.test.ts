@@ -9,6 +9,7 @@ import { readBlock } from "../../src/report/packed/read-block.ts";
 import { inflateGzip } from "../../src/report/viewer/inflate.ts";
 import { writeReport } from "../../src/report/write-report.ts";
 import type { RunResult } from "../../src/results/result.ts";
+import { collectRuleWarnings } from "../../src/results/warnings.ts";
 import { all, parse } from "./dom.ts";
 import { syntheticRun, type SyntheticOptions } from "./synthetic.ts";
 
@@ -67,19 +68,15 @@ describe("the written page", () => {
     expect(all(document, "#failure .steps .bad")).toHaveLength(1);
   });
 
-  it("tells why, with every record linked to its event", async () => {
+  it("has one chain of causes, whose steps link to their events", async () => {
     const document = parse(await pageOf({ isFailing: true }), "text/html");
-    const { result, trace } = syntheticRun({ seconds: 12, isFailing: true });
-    const why = buildModel(result, trace).findings[0]?.why;
-    const shown = (why?.steps ?? []).filter((step) => step.isShown);
-    expect(shown.length).toBeGreaterThan(3);
-    expect(shown.length).toBeLessThanOrEqual(12);
-    const links = all(document, ".card > .why a");
-    expect(links.at(-1)?.textContent).toContain("writable yes epoch=2");
-    expect(links.map((link) => link.getAttribute("href"))).toEqual(
-      shown.map((step) => `#t=${String(step.time)}&sel=e${String(step.record)}`),
-    );
-    expect(shown.some((step) => step.kind === "fault" && step.text === "cut (partition) starts")).toBe(true);
+    const { result } = syntheticRun({ seconds: 12, isFailing: true });
+    const { time, record } = result.verdicts.find(({ violation }) => violation)!.violation!;
+    const links = all(document, "#failure .steps a").map((link) => link.getAttribute("href"));
+    expect(links.length).toBeGreaterThan(1);
+    for (const link of links) expect(link).toMatch(/^#t=\d+&sel=/);
+    expect(links).toContain(`#t=${String(time)}&sel=e${String(record)}`);
+    expect(all(document, ".why")).toEqual([]);
   });
 
   it("tells a pass with warnings from a plain pass, and a fault without effect from a failure", async () => {
@@ -90,7 +87,8 @@ describe("the written page", () => {
       return `${document.querySelector(".pill")?.textContent}, ${document.querySelector("h1 svg")?.getAttribute("class")}`;
     };
     const verdicts = result.verdicts.map((verdict) => ({ ...verdict, warnings: ["n1 looked odd"] }));
-    expect(await lookOf({ verdicts })).toBe("Passed with warnings, i warned");
+    const warnings = collectRuleWarnings(verdicts, result.nodes);
+    expect(await lookOf({ verdicts, warnings })).toBe("Passed with warnings, i warned");
     expect(await lookOf({ outcome: "inert-fault" })).toBe("Inconclusive, i inconclusive");
   });
 

@@ -48,11 +48,18 @@ const { run } = project({
 });
 
 it("excuses a request on a connection whose keep-alive timeout ended behind a delayed answer", async () => {
-  const { result } = await run(`
+  // The next request races with the FIN behind that answer, so it fails only at some seeds.
+  const yaml = `
     nodes: [{ name: app, run: ./plain.js }]
     workload: [{ kind: http, target: "http://app", rate: 4/s, until: 15s, steps: [{ request: GET /x, expect: 200 }] }]
-    faults: [{ kind: hold, at: { after: c -> app GET /x, nth: 5 }, for: 8s }]`);
-  expect([result.outcome, result.counts.operations - result.counts.ok]).toEqual(["holds", 1]);
+    faults: [{ kind: hold, at: { after: c -> app GET /x, nth: 5 }, for: 8s }]`;
+  let failed = 0;
+  for (let seed = 1; seed <= 20 && failed === 0; seed++) {
+    const { result } = await run(yaml, String(seed));
+    expect(result.outcome).toBe("holds");
+    failed = result.counts.operations - result.counts.ok;
+  }
+  expect(failed).toBe(1);
 });
 
 describe("the end of a process", () => {
