@@ -133,14 +133,11 @@ export const ABSENCE_RECIPES: readonly Recipe[] = [
     fits: isCluster,
     write: (episode) => {
       const absence = remove(episode, episode.member(), [...REMOVALS, "pause"], LONG);
-      if (episode.chance(0.5)) return restartReactor(episode, absence);
-      const start = episode.atUnusual(absence.start, { within: absence.length });
-      return episode.away(
-        ["caller"],
-        episode.way([], ...REMOVALS, "mute", "pause"),
-        episode.pick("brief", "served"),
-        start,
-      );
+      if (episode.chance(0.5)) restartReactor(episode, absence);
+      else {
+        const start = episode.atUnusual(absence.start, { within: absence.length });
+        episode.away(["caller"], episode.way([], ...REMOVALS, "mute", "pause"), episode.pick("brief", "served"), start);
+      }
     },
   },
   {
