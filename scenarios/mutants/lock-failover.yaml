@@ -18,3 +18,4 @@ checks: all
 expect:
   - { all-of: [pos1, pos2, pos3], state: { buffer: drained }, by: 50s, lasting: 5s }
 duration: 60s
+explore: { allow: [data-loss] }
