@@ -4,7 +4,7 @@ import type { FirstScreen } from "../explain/first-screen.ts";
 export const FIRST_SCREENS: Readonly<Record<string, FirstScreen>> = {
   "counted-twice": {
     faults: ["kill"],
-    operations: ["n1 add # ✓", "n3 read #"],
+    operations: ["n3 read #"],
     messages: ["n3 delivered", "n3 delivered"],
     says: ["n3 is killed", "right after n2's POST /pass to n3", "n2 sends the same POST /pass to n3 again"],
   },

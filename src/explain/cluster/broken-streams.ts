@@ -8,6 +8,7 @@ import { MessageTracker, type SentMessage } from "../../trace/calls/message-trac
 import { describeMessage } from "../../trace/calls/message.ts";
 import type { AccountStep, EventMark, MessageMark } from "../../results/cluster-explanation.ts";
 import { replayTrace, type TraceListener } from "../../trace/listeners.ts";
+import { listCausingFaults } from "../../results/why/fault-effects.ts";
 import type { SentRecord, TraceRecord } from "../../trace/record.ts";
 import type { Violation } from "../../results/verdict.ts";
 import { listWords } from "../../text/words.ts";
@@ -17,6 +18,8 @@ import { quoteMessage } from "./message-names.ts";
 /** A word with a digit, such as `order-17`. A bare small number would be found in any message. */
 const ID = /(?<![\w.-])(?=[\w.-]*\d)\w[\w.-]{2,}\w/g;
 const LOSSES_MAX = 2;
+/** Each is compared with all later messages. */
+const CANDIDATES_MAX = 20;
 /** An id that many messages have, such as that of a document, leaves only the last ones to compare. */
 const MESSAGES_MAX = 200;
 
@@ -47,7 +50,8 @@ export function describeStreams(violation: Violation, run: ClusterRun): AccountS
   const named = earlier.length === 0 ? [] : listIds(violation, run);
   const ids = named.map(({ id }) => id);
   const about = earlier.filter((one) => findIds(one).some((id) => ids.includes(id))).slice(-MESSAGES_MAX);
-  if (about.length === 0) return describeUnsent(named, earlier);
+  if (about.length === 0)
+    return [...describeUnsent(named, earlier), ...describeUnrepairedLosses(earlier, violation, run)];
 
   const listLater = ({ from, to, sent }: Carried): Carried[] =>
     about.filter((one) => one.from === from && one.to === to && one.sent.record > sent.record);
@@ -85,6 +89,31 @@ function describeUnsent(named: readonly NamedId[], earlier: readonly Carried[]):
     return [{ ...mark.at, text: `No ${alike.name} with ${id} ever leaves ${node}.`, marks: [mark] }];
   }
   return [];
+}
+
+/** Without an id, nothing links a message to the violation. These are the last that a fault took from its nodes for good. */
+function describeUnrepairedLosses(earlier: readonly Carried[], { nodes }: Violation, run: ClusterRun): AccountStep[] {
+  const isOfNodes = ({ from, to }: Carried): boolean => nodes.includes(from) || nodes.includes(to);
+  const lost = earlier.filter(
+    (one) =>
+      one.received === undefined && isOfNodes(one) && listCausingFaults(one.connection.ends, run.trace).length > 0,
+  );
+  const isRepaired = (message: Carried): boolean => {
+    const ids = findIds(message);
+    const hasIds = (one: Carried): boolean =>
+      ids.length > 0 && ids.every((id) => JSON.stringify(one.body ?? "").includes(id));
+    return earlier.some(
+      (one) =>
+        one.sent.record > message.sent.record &&
+        one.to === message.to &&
+        one.received &&
+        (isSame(one, message) || hasIds(one)),
+    );
+  };
+  const unrepaired = lost
+    .slice(-CANDIDATES_MAX)
+    .filter((message) => message.body !== undefined && !isRepaired(message));
+  return unrepaired.slice(-LOSSES_MAX).map((message) => describeLoss(message, true));
 }
 
 function findIds({ body }: SentMessage): string[] {
