@@ -276,23 +276,23 @@ function finalsParts(finals, stepRows) {
 
 /** The first paragraph of the section about a program or workload. */
 const INTRODUCTIONS = {
-  "smtp-stub": "A [mail server](http.md#catch-the-mail-that-your-service-sends) that keeps each mail.",
+  "smtp-stub": "A [mail server](../guides/clients.md) that keeps each mail.",
   "ha-node":
     "A member of a replicated key-value store. It runs the [components](../components/index.md) Raft, failure detector, split-brain detector and write fence. A [`sqlNode`](../database/replicated-database.md) takes the same settings.",
-  "http-stub": "A [stub for an outside API](http.md#replace-an-outside-api-with-a-stub).",
+  "http-stub": "A [stub for an outside API](../guides/clients.md).",
   "isolation-device":
     "A switch that a new leader can use to [cut the old one off the network](../database/live.md#isolation). `isolation: true` adds one named `isolation`, which a page shows among the clients. Do not list it under `nodes`: no node uses such an entry, and it gets a warning.",
-  "load-balancer": "A [load balancer](http.md#test-a-deployment-behind-a-load-balancer) for HTTP, with health checks.",
-  mariadb: "The [real MariaDB](servers.md#mysql-and-mariadb) of your machine.",
-  mysql: "The [real MySQL](servers.md#mysql-and-mariadb) of your machine.",
+  "load-balancer": "A [load balancer](../guides/clients.md) for HTTP, with health checks.",
+  mariadb: "The [real MariaDB](../guides/databases.md) of your machine.",
+  mysql: "The [real MySQL](../guides/databases.md) of your machine.",
   ofd: "A mock of the [service that registers receipts](../database/receipts.md#the-mock-ofd).",
   "pos-adapter":
     "A point of sale that [buffers receipts](../database/receipts.md) and sends them to an `ofd`. It runs the lock, the circuit breaker and the hybrid logical clock. Sending a batch of receipts is called a sync.",
-  postgres: "The [real PostgreSQL](servers.md#postgresql) of your machine.",
-  redis: "A [simulated Redis server](servers.md#the-simulated-redis).",
+  postgres: "The [real PostgreSQL](../guides/databases.md) of your machine.",
+  redis: "A [simulated Redis server](../guides/databases.md).",
   "ryw-proxy": "An `ha-node` behind the [read-your-writes proxy](../database/proxy.md).",
-  http: "Clients that [send the HTTP requests that you list](http.md).",
-  kv: "Clients that read and write shared keys, at an `ha-node` or at [a store of your own](../extend/clients.md).",
+  http: "Clients that [send the HTTP requests that you list](../guides/clients.md).",
+  kv: "Clients that read and write shared keys, at an `ha-node` or at [a store of your own](../extend/ports.md).",
   receipts: "Clients that create receipts at a `pos-adapter`.",
   sessions: "Clients that write and read keys at a `ryw-proxy`, and keep its cookie as a browser does.",
 };

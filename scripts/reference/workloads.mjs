@@ -18,8 +18,8 @@ export function hasClient([, { client, builtInClient }]) {
 export function formatClientWorkloads(workloads) {
   const list = (key) => [...workloads].flatMap(([name, workload]) => (workload[key] ? `\`${name}\`` : [])).join(", ");
   return [
-    `These workloads [call a module of yours](workloads.md#choose-a-workload): ${list("client")}.`,
-    `For [Maelstrom's programs](maelstrom.md#workloads), these need no such module: ${list("builtInClient")}.`,
+    `These workloads [call a module of yours](workloads.md): ${list("client")}.`,
+    `For [Maelstrom's programs](maelstrom.md), these need no such module: ${list("builtInClient")}.`,
   ];
 }
 

@@ -60,9 +60,7 @@ export const commandConfig = z.strictObject({
   sharedVolumes: z
     .record(absolutePath, z.string().min(1))
     .optional()
-    .describe(
-      "With `image`: the names of [volumes that other nodes have too](images.md#shared-volumes), by their paths.",
-    ),
+    .describe("With `image`: the names of [volumes that other nodes have too](images.md), by their paths."),
   groups: z
     .array(z.string().min(1))
     .optional()

@@ -99,7 +99,7 @@ const workloadFields = z.strictObject({
     })
     .optional()
     .describe(
-      "Adds [a write to each node every 250 ms](metrics.md#clusters), unless the load is as dense. Faultline sets this key in the runs that it makes.",
+      "Adds [a write to each node every 250 ms](metrics.md), unless the load is as dense. Faultline sets this key in the runs that it makes.",
     ),
   audit: z
     .strictObject({
@@ -112,12 +112,12 @@ const workloadFields = z.strictObject({
     })
     .optional()
     .describe(
-      "With `promises`: limits [the auditor](promises.md) to a part of the load. The incidents of a cluster set this key themselves.",
+      "With `promises`: limits [the auditor](what-a-pass-means.md) to a part of the load. The incidents of a cluster set this key themselves.",
     ),
   revision: z
     .literal([1, 2, 3], { error: "1, 2 or 3" })
     .optional()
-    .describe("Has no effect. [Findings of earlier releases](regression-cases.md#after-an-upgrade) state it."),
+    .describe("Has no effect. [Findings of earlier releases](../guides/ci.md) state it."),
   config: z.record(z.string(), plainSchema).default({}).describe("Settings of the workload."),
 });
 

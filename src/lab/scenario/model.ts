@@ -178,9 +178,7 @@ const foundSchema = z.strictObject({
   failures: z
     .array(z.string())
     .optional()
-    .describe(
-      "The [ids of its failures](accepted-results.md#known-failures). While the case is open, `explore` calls them known.",
-    ),
+    .describe("The [ids of its failures](../guides/ci.md). While the case is open, `explore` calls them known."),
   starts: z
     .array(z.string())
     .optional()
@@ -238,7 +236,7 @@ export const scenarioSchema = z
       .refine(() => false, { error: "compose only in a scenario that is loaded from a file" })
       .optional()
       .describe(
-        "A [Compose file](images.md#a-compose-file), or one with its overrides. Each service becomes a node, and `nodes` is then optional. An entry of `nodes` with the name of a service adds keys to it.",
+        "A [Compose file](images.md), or one with its overrides. Each service becomes a node, and `nodes` is then optional. An entry of `nodes` with the name of a service adds keys to it.",
       ),
     nodes: z.array(nodeGroupSchema).min(1).describe("The cluster, in groups of equal nodes."),
     workload: workloadField({}),
@@ -247,7 +245,7 @@ export const scenarioSchema = z
       .boolean()
       .optional()
       .describe(
-        "Runs set-up nodes and first migrations once, and starts every run from the databases and files that they left; default false. See [the guide to speed](nodes.md#set-up-only-once).",
+        "Runs set-up nodes and first migrations once, and starts every run from the databases and files that they left; default false. See [the guide to speed](../guides/scenarios.md).",
       ),
     network: networkSchema.prefault({}).describe("Default behaviour of all links."),
     disk: diskSchema.prefault({}).describe("Default behaviour of all disks."),
@@ -258,19 +256,19 @@ export const scenarioSchema = z
     promises: promisesSchema
       .optional()
       .describe(
-        "Judges the data by [the cluster's promises](promises.md). `true` declares a promise, and `false` denies it. Programs that keep their own data are judged without this key too.",
+        "Judges the data by [the cluster's promises](what-a-pass-means.md). `true` declares a promise, and `false` denies it. Programs that keep their own data are judged without this key too.",
       ),
     margin: marginSchema
       .optional()
       .describe(
-        "How much each metric may exceed its [accepted result](accepted-results.md#margins): a duration, a count, or a share such as 25%.",
+        "How much each metric may exceed its [accepted result](../guides/ci.md): a duration, a count, or a share such as 25%.",
       ),
     matrix: z
       .record(z.string(), choicesSchema, { error: "paths with their values, such as { faults.cut.for: [1s, 5s] }" })
       .refine((matrix) => Object.keys(matrix).length > 0, { error: "at least one path with its values" })
       .optional()
       .describe(
-        "Lists of values for settings. `faultline sweep` [compares all combinations](matrix.md) on the same seeds.",
+        "Lists of values for settings. `faultline sweep` [compares all combinations](../guides/timeouts.md) on the same seeds.",
       ),
     script: scriptSchema.optional(),
     plan: planField(planSchema),
@@ -320,7 +318,7 @@ export const scenarioSchema = z
     kernelRevision: z
       .literal([1, 2, 3, 4], { error: "1, 2, 3 or 4" })
       .optional()
-      .describe("Has no effect. [Findings of earlier releases](regression-cases.md#after-an-upgrade) state it."),
+      .describe("Has no effect. [Findings of earlier releases](../guides/ci.md) state it."),
     found: foundSchema.optional().describe("Records the failure that this scenario was shrunk from."),
     drawn: z
       .record(z.string(), plainSchema)

@@ -142,7 +142,7 @@ export const operatorFields = {
     )
     .optional()
     .describe(
-      "A command that prints the state of a member, such as `[etcdctl, endpoint, status]`, or with `run` a request, such as `{ request: GET /status }`. After a failure, a second run starts it on each member just before the violation, and the [summary](operator.md#show-the-status-of-each-member) shows the lines that differ.",
+      "A command that prints the state of a member, such as `[etcdctl, endpoint, status]`, or with `run` a request, such as `{ request: GET /status }`. After a failure, a second run starts it on each member just before the violation, and the [summary](operator.md) shows the lines that differ.",
     ),
   upgrade: z
     .strictObject({

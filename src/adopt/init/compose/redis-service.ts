@@ -53,7 +53,7 @@ export function describeOmitted(omitted: readonly string[], isReal: boolean): st
   const names = omitted.filter((name) => !isReal || !REPLICATION.test(name)).join(", ");
   const advice = isReal
     ? "add them to config.settings"
-    : "the simulated Redis is one server, see docs/reference/servers.md#the-simulated-redis";
+    : "the simulated Redis is one server, see docs/guides/databases.md";
   return names === "" ? [] : [`${names} not taken over; ${advice}.`];
 }
 

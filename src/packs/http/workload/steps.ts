@@ -132,7 +132,9 @@ const stepSchema = z.strictObject(
     audit: z
       .boolean()
       .optional()
-      .describe("False leaves the step out of [the audit of data](promises.md), as for a list that hides old entries."),
+      .describe(
+        "False leaves the step out of [the audit of data](what-a-pass-means.md), as for a list that hides old entries.",
+      ),
     as: historySchema
       .optional()
       .describe("Marks the request as a read or a write of a key, so that the rules about consistency check it."),

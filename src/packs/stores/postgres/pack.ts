@@ -48,7 +48,7 @@ const server: ProgramDefinition = {
   refuses: refuseFileFaults("PostgreSQL"),
   describeGroup: (nodes) =>
     nodes.length > 1
-      ? `The nodes ${nodes.join(", ")} are separate servers, because program: postgres does not replicate. For a standby, run PostgreSQL with the key command, as docs/reference/commands.md#postgresql-with-a-standby shows.`
+      ? `The nodes ${nodes.join(", ")} are separate servers, because program: postgres does not replicate. For a standby, run PostgreSQL with the key command, as docs/reference/commands.md shows.`
       : undefined,
   openStore: (running) => (running as Pick<ServerProcess, "openStore">).openStore(),
   findSoftware: async (config) => (await import("./server/program.ts")).describeServer(config),

@@ -43,4 +43,4 @@ export const redisConfig = z
       .optional()
       .describe("JSON files with the keys of a new server, as `record` writes them."),
   })
-  .describe("Its settings are [directives of redis.conf](servers.md#settings-of-redis).");
+  .describe("Its settings are [directives of redis.conf](../guides/databases.md).");

@@ -69,5 +69,5 @@ export function describeMisrouting({ refused, operations, error, hasKeys }: Misr
   const advice = hasKeys
     ? "Let the client follow such an answer to the owner"
     : "The workload has only one key, so it tests only one shard. Let the client's functions take a key, as in add(key, element), and follow such an answer";
-  return `${formatCount(refused)} of ${formatCount(operations)} operations were refused at a node that does not own their key (${error}). ${advice}; see docs/reference/workloads.md#shards.`;
+  return `${formatCount(refused)} of ${formatCount(operations)} operations were refused at a node that does not own their key (${error}). ${advice}; see docs/reference/workloads.md.`;
 }

@@ -5,7 +5,7 @@ export const readsOnly = defineFault({
   kind: "reads-only",
   family: "services",
   about:
-    "The clients of each `http` workload keep away from a node, and the [auditor](promises.md) sends it only reads. A failed write would tell a deposed primary that it is alone. Other clients go on.",
+    "The clients of each `http` workload keep away from a node, and the [auditor](what-a-pass-means.md) sends it only reads. A failed write would tell a deposed primary that it is alone. Other clients go on.",
   touches: "A client that got the order.",
   examples: ["{ kind: reads-only, node: n1, at: 5s, for: 5s }"],
   start: ({ cluster, nodes: [node = ""], touch }) =>

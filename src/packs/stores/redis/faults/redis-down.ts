@@ -6,7 +6,7 @@ export const redisDown = defineFault({
   live: true,
   family: "services",
   about:
-    "Kills a Redis server, and starts it again when the fault ends. Without [persistence](servers.md#persistence), all keys, locks and fencing tokens are lost.",
+    "Kills a Redis server, and starts it again when the fault ends. Without [persistence](../guides/databases.md), all keys, locks and fencing tokens are lost.",
   touches: "A process that was running or paused.",
   examples: ["{ kind: redis-down, at: 10s, for: 5s }"],
   on: { program: "redis" },
