@@ -72,7 +72,7 @@ function scenarioFacts(a: Plain, b: Plain): DiffFact[] {
   const facts: DiffFact[] = [];
   const walk = (path: string, first: Plain | undefined, second: Plain | undefined): void => {
     if (canonicalJson(first ?? null) === canonicalJson(second ?? null)) return;
-    if (isObject(first) && isObject(second)) {
+    if (isContainer(first) && isContainer(second)) {
       for (const key of new Set([...Object.keys(first), ...Object.keys(second)]))
         walk(`${path}.${key}`, first[key], second[key]);
     } else facts.push({ name: path, first: textOf(first), second: textOf(second) });
@@ -83,7 +83,7 @@ function scenarioFacts(a: Plain, b: Plain): DiffFact[] {
   return [...facts.slice(0, PLACES_MAX), { name: "scenario", first: "…", second: `${String(left)} more places` }];
 }
 
-function isObject(value: Plain | undefined): value is Record<string, Plain> {
+function isContainer(value: Plain | undefined): value is Record<string, Plain> {
   return typeof value === "object" && value !== null;
 }
 

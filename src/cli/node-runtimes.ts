@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { readdirSync, realpathSync, statSync } from "node:fs";
 import { homedir } from "node:os";
 import { delimiter, join } from "node:path";
-import type { Runtime } from "../lab/run/elsewhere.ts";
+import type { Runtime } from "../lab/run/run-in-child.ts";
 import { NODE_MAJOR_MIN } from "../ports/node-version.ts";
 import { UsageError } from "./usage.ts";
 

@@ -4,7 +4,7 @@ import { commandLine, shellWord } from "../results/replay-line.ts";
 import { fingerprintOf } from "../examine/failure/failure.ts";
 import { isSameSignature } from "../examine/failure/stored-names.ts";
 import { compareRuns, type Comparison } from "../runner/replay.ts";
-import { runElsewhere } from "../lab/run/elsewhere.ts";
+import { runInChild } from "../lab/run/run-in-child.ts";
 import { asNonDeterministic, type Verification } from "../runner/verify.ts";
 import { placeOfRun, writeRun } from "../report/write-run.ts";
 import { joinSoftware, type RealMachine, type RunResult } from "../results/result.ts";
@@ -140,7 +140,7 @@ interface Reference extends Pick<StoredRun, "trace"> {
 async function referenceOf({ loaded, seed, result, trace }: StoredRun): Promise<Reference> {
   if (result !== undefined) return { result, name: "stored", ...(trace === undefined ? {} : { trace }) };
   if (loaded.source === undefined) throw new Error("Only scenarios from files can run in another process.");
-  const other = await runElsewhere({
+  const other = await runInChild({
     path: loaded.source.path,
     scenarioName: loaded.scenario.name,
     seed,

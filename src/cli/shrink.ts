@@ -8,7 +8,7 @@ import { CORPUS_FOLDER } from "../search/findings/corpus.ts";
 import { fingerprintOf, findReason } from "../examine/failure/failure.ts";
 import type { ShrinkStep } from "../search/shrink/shrink.ts";
 import { asFound, nameShrunkScenario, findExtension } from "../search/findings/shrunk-file.ts";
-import { runElsewhere } from "../lab/run/elsewhere.ts";
+import { runInChild } from "../lab/run/run-in-child.ts";
 import { SCENARIO_NAME } from "../lab/scenario/model.ts";
 import { ScenarioError } from "../lab/scenario/problems.ts";
 import { commandLine, shellWord } from "../results/replay-line.ts";
@@ -198,7 +198,7 @@ async function failsAlone(
   if (loaded === undefined) return false;
   const { result, trace } = await examine({ scenario: loaded, seed: expected.seed, keepTrace: true });
   if (trace === undefined) return false;
-  const other = await runElsewhere({
+  const other = await runInChild({
     path,
     scenarioName: name,
     seed: expected.seed,

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import "../catalog/all-packs.ts";
 import { serveBatches, type JobContext } from "../search/sweep/worker-process.ts";
 import { WriterOf } from "../runner/checkup.ts";
-import type { RunAnswer, RunTask } from "../lab/run/elsewhere.ts";
+import type { RunAnswer, RunTask } from "../lab/run/run-in-child.ts";
 import { encodeTrace } from "../trace/codec.ts";
 import { actAsAnotherMachine } from "./other-machine.ts";
 import { loadFile } from "./scenario-files.ts";

@@ -3,6 +3,8 @@
 /** Data that can be saved, sent to another process and read back. Structurally the same as the ports' types, which `data` may not import. */
 export type Plain = string | number | boolean | null | readonly Plain[] | { readonly [key: string]: Plain };
 
+export type PlainRecord = { readonly [key: string]: Plain };
+
 /** Flat facts of an observation. */
 export type Fields = Readonly<Record<string, string | number | boolean>>;
 
@@ -13,6 +15,11 @@ export interface Message {
 }
 
 export type Outcome = "ok" | "fail" | "info";
+
+/** True for an object with named fields, and false for `null` and for arrays. */
+export function isRecord(value: unknown): value is PlainRecord {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
 
 /** Orders strings by code unit. Never `localeCompare`: its order depends on the machine. */
 export function byCodeUnit(a: string, b: string): number {

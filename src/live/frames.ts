@@ -125,7 +125,7 @@ function checkPlain(value: unknown, path: string, depth: number): void {
         for (let i = 0; i < value.length; i++) checkPlain(value[i], `${path}[${String(i)}]`, depth + 1);
         return;
       }
-      if (isRecord(value)) {
+      if (hasPlainPrototype(value)) {
         for (const key of Object.keys(value)) checkPlain(value[key], `${path}.${key}`, depth + 1);
         return;
       }
@@ -141,7 +141,7 @@ function notPlain(path: string, what: string): FaultlineError {
   return new FaultlineError("MESSAGE_NOT_PLAIN", `message${path} is ${what}; ${expected}.`, { path });
 }
 
-function isRecord(value: object): value is Record<string, unknown> {
+function hasPlainPrototype(value: object): value is Record<string, unknown> {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === Object.prototype || prototype === null;
 }

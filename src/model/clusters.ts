@@ -10,14 +10,14 @@ import { isService } from "../lab/scenario/services.ts";
 import type { Leadership } from "./failover.ts";
 
 /**
- * `subject`: the cluster is what the scenario tests. `part`: it stands beside a service, as a replica set does. `built-in`: it runs
+ * `under-test`: the cluster is what the scenario tests. `part`: it stands beside a service, as a replica set does. `built-in`: it runs
  * Faultline's own programs, which have random plans too.
  */
-export type Standing = "subject" | "part" | "built-in";
+export type ClusterRole = "under-test" | "part" | "built-in";
 
 /** Facts about a cluster. Plain data. */
 export interface ClusterSurvey extends Leadership {
-  readonly standing: Standing;
+  readonly role: ClusterRole;
   /** The members among which one may lead. */
   readonly peers: readonly string[];
   /** Other members, through which clients reach the peers. */
@@ -126,8 +126,8 @@ export class ClusterSurveyor {
     const links = [...this.#links.values()].filter(
       ({ ends: [a, b] }) => !outsiders.has(a) && !outsiders.has(b) && this.#isOwn(a) === this.#isOwn(b),
     );
-    const standing = this.#findStanding(members, links);
-    if (standing === undefined) return undefined;
+    const role = this.#findRole(members, links);
+    if (role === undefined) return undefined;
     const talking = links.length === 0 ? members : members.filter((id) => links.some(({ ends }) => ends.includes(id)));
     const replicas = links.filter((link) => this.#joinsEquals(link)).flatMap(({ ends }) => ends);
     const gateways = members.filter((id) => this.#asked.has(id) && replicas.length > 0 && !replicas.includes(id));
@@ -137,7 +137,7 @@ export class ClusterSurveyor {
     const peers = talking.filter((id) => !gateways.includes(id));
     const doAllServe = peers.every((id) => this.#successes.nodes.has(id));
     return {
-      standing,
+      role,
       peers,
       doAllServe,
       formedAt: doAllServe ? Math.max(from, Math.min(from + JOIN_WAIT, this.#successes.lastNewAt)) : from,
@@ -162,7 +162,7 @@ export class ClusterSurveyor {
     );
   }
 
-  #findStanding(members: readonly string[], links: readonly Link[]): Standing | undefined {
+  #findRole(members: readonly string[], links: readonly Link[]): ClusterRole | undefined {
     const hasModules = this.#scenario.workload.some(({ client }) => client !== undefined);
     const hasHistory = this.#operations === "history";
     const hasOwn = members.some((id) => this.#isOwn(id));
@@ -171,11 +171,11 @@ export class ClusterSurveyor {
     const areMany = new Set(links.flatMap(({ ends }) => ends)).size > 2;
     const isCluster = (link: Link): boolean =>
       this.#isOwn(link.ends[0]) && (this.#joinsEquals(link) || (link.hasOwnProtocol && areMany) || hasHistory);
-    if (!hasOwn || links.some(isCluster)) return "subject";
+    if (!hasOwn || links.some(isCluster)) return "under-test";
     // One server whose history is judged is a cluster of one.
     const isAlone = members.every((id) => this.#topology.areAlike(id, members[0] as string));
     const isCommand = members.every((id) => this.#groups.get(id)?.command !== undefined);
-    if (isAlone && hasHistory && (hasModules || isCommand)) return "subject";
+    if (isAlone && hasHistory && (hasModules || isCommand)) return "under-test";
     return hasModules || links.some((link) => !this.#isServiceCall(link)) ? "part" : undefined;
   }
 

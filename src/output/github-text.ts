@@ -63,11 +63,11 @@ export function formatAnnotation(
   const properties = Object.entries(about).flatMap(([key, value]) =>
     value === undefined ? [] : [`${key}=${escapeProperty(value)}`],
   );
-  return `::${level} ${properties.join(",")}::${escapeMessage(shorten(text))}\n`;
+  return `::${level} ${properties.join(",")}::${escapeMessage(cutMiddle(text))}\n`;
 }
 
 /** Cuts the middle out of a long text, because its replay line is at the end. */
-function shorten(text: string): string {
+function cutMiddle(text: string): string {
   if (text.length <= MESSAGE_LENGTH_MAX) return text;
   const gap = "\n…\n";
   const half = Math.floor((MESSAGE_LENGTH_MAX - gap.length) / 2);

@@ -41,6 +41,7 @@ export { foldSteps, type FollowedTasks, type TaskStep, walkBack } from "../trace
 export { formatLimit } from "../lab/pack/story-log.ts";
 export { formatEpoch, formatToken, isClockToken } from "../text/tokens.ts";
 export { formatMilliseconds } from "../text/units.ts";
+export { isRecord } from "../data/plain.ts";
 export type { LongRun } from "../lab/checkers/other-runs.ts";
 export { DOUBLED_RATE_MIN } from "../service/recovery/doubled-work.ts";
 export { findObstacle } from "../service/recovery/inquiry.ts";

@@ -36,7 +36,7 @@ export function canProlong({ scenario }: LoadedScenario, { isHealingFixed, clust
   const hasOwnEnd = ({ run, kind, fields }: WorkloadSpec): boolean =>
     run !== undefined || findWorkload(scenario, kind).endsItself?.(fields) === true;
   // The window of a plan fixes the healing only for the plan's own faults, unless an expectation counts on it.
-  const mayHealLater = !isHealingFixed || (cluster?.standing === "built-in" && scenario.expect.length === 0);
+  const mayHealLater = !isHealingFixed || (cluster?.role === "built-in" && scenario.expect.length === 0);
   return mayHealLater && scenario.explore?.window === undefined && !scenario.workload.some(hasOwnEnd);
 }
 
@@ -61,7 +61,7 @@ export function withMoreLoad(
   const longer = withSettledDisks({ ...input, ...(workload && { workload }) }, survey);
   const [from, to] = survey.window;
   // The final reads wait for a cluster's late work by themselves.
-  const outlastsClients = survey.outlastsClients && !(survey.cluster?.standing === "subject" && canEndLoad(scenario));
+  const outlastsClients = survey.outlastsClients && !(survey.cluster?.role === "under-test" && canEndLoad(scenario));
   const waitsForWindow = endsWithWorkloads(scenario) && (scenario.workload.length === 0 || outlastsClients);
   return waitsForWindow && !survey.isHealingFixed ? withWindow(longer, [from, to + more]) : longer;
 }
@@ -83,7 +83,7 @@ export function drawWorld(
   random: RngStream | undefined,
 ): ScenarioInput {
   const { scenario, input } = loaded;
-  if (cluster.standing !== "subject") return input;
+  if (cluster.role !== "under-test") return input;
   const draw = <Value>(choices: readonly Value[]): Value => (random ? pick(random, choices) : (choices[0] as Value));
   const latency = draw(LATENCIES);
   const network = latency && input.network?.latency === undefined && { network: { ...input.network, latency } };
@@ -119,7 +119,7 @@ export function withPromises(
   world: ScenarioInput,
 ): ScenarioInput {
   const hasOwnTimes = !scenario.isOpenEnded && scenario.faults.length + scenario.expect.length > 0;
-  const isWanted = hasDataToJudge(scenario, cluster.standing === "subject" ? cluster.peers : []);
+  const isWanted = hasDataToJudge(scenario, cluster.role === "under-test" ? cluster.peers : []);
   if (!isWanted || hasOwnTimes || chooseAuditedLoads(scenario).type !== "audited") return world;
   return withAuditor(scenario, world);
 }

@@ -3,14 +3,11 @@ import type { LoadedScenario, ScenarioInput } from "../lab/scenario/model.ts";
 import type { SearchFamily } from "../sim/faults/actions.ts";
 import type { Rng } from "../sim/kernel/rng.ts";
 import type { Scale, Survey } from "../survey/survey.ts";
-import { formatDuration } from "../text/units.ts";
+import { formatDuration, MS } from "../text/units.ts";
 import type { Micros } from "../trace/record.ts";
 import type { FaultList } from "./fault-list.ts";
 import type { Permit } from "./permit.ts";
 import type { Disruption } from "./settling.ts";
-
-export const MS: Micros = 1_000;
-export const SECOND: Micros = 1_000_000;
 
 /** The facts on which the choice of a generator depends. They are the same for all seeds. */
 export interface Subject {

@@ -6,9 +6,9 @@ import { microsOf } from "../sim/faults/drawing.ts";
 import { isAtCall } from "../sim/faults/trigger.ts";
 import { isServiceStack } from "../survey/fault-permissions.ts";
 import type { Survey } from "../survey/survey.ts";
-import { formatDuration } from "../text/units.ts";
+import { formatDuration, MS, SECOND } from "../text/units.ts";
 import { withMoreLoad, withUsualBaseline } from "./cluster-load.ts";
-import { formatMs, MS, SECOND, type Drawn } from "./draw.ts";
+import { formatMs, type Drawn } from "./draw.ts";
 import type { FaultList } from "./fault-list.ts";
 import { RECOVERY_WAIT } from "./recipes/episodes.ts";
 import { measureDisruption, withTimeToSettle } from "./settling.ts";
@@ -20,7 +20,7 @@ const PROBED_WAIT = 25 * SECOND;
 /** True if a run can end its load, and then itself, once the faults are over and a write has been served again. */
 export function canFollowFaults(scenario: Scenario, survey: Survey | undefined): boolean {
   const { isOpenEnded, workload, expect } = scenario;
-  const isWaitedFor = survey?.outlastsClients === true && survey.cluster?.standing !== "subject";
+  const isWaitedFor = survey?.outlastsClients === true && survey.cluster?.role !== "under-test";
   return isOpenEnded && workload.length > 0 && expect.length === 0 && survey?.servedAt !== undefined && !isWaitedFor;
 }
 
@@ -32,26 +32,26 @@ interface Fitting {
   /** See {@link canFollowFaults}. */
   readonly isOpen: boolean;
   /** False for the load as it is written. */
-  readonly isVaried: boolean;
+  readonly mayChangeLoad: boolean;
 }
 
 export function fitLoad(
   loaded: LoadedScenario,
   survey: Survey,
-  { drawn, list, isFree, isOpen, isVaried }: Fitting,
+  { drawn, list, isFree, isOpen, mayChangeLoad }: Fitting,
 ): ScenarioInput {
   const { scenario } = loaded;
   const { disruption, window, tail = 0 } = drawn;
   if (disruption !== undefined) {
     const moreLoad = isFree ? disruption.moreLoad : 0;
     const input = withSettledDisks(withTimeToSettle(loaded, survey, { ...disruption, moreLoad }), survey);
-    if (window !== undefined && isVaried) return withWindow(input, window);
+    if (window !== undefined && mayChangeLoad) return withWindow(input, window);
     return survey.outlastsClients && list.faults.length > 0 ? withWindow(input, survey.window) : input;
   }
   if (list.faults.length === 0) return loaded.input;
   // The climate keeps nothing from working.
   const measured = measureDisruption(list.counted, scenario.catalog);
-  if (!isFree && survey.cluster?.standing === "subject")
+  if (!isFree && survey.cluster?.role === "under-test")
     return withMoreLoad(loaded, survey, { more: 0, outage: measured.outage });
   if (!isFree)
     return isServiceStack(scenario, survey)

@@ -87,11 +87,11 @@ function findDeck(subject: Subject): readonly Generator[] {
     // Only a dense storm has as many faults as a plan asks for, each on one of its targets.
     if (survey === undefined || permit.limitsStorms) return [DENSE];
     const columns = {
-      subject: isSearch ? "searchedCluster" : "cluster",
+      "under-test": isSearch ? "searchedCluster" : "cluster",
       "built-in": "builtIn",
       part: undefined,
     } as const;
-    const column = (survey.cluster && columns[survey.cluster.standing]) ?? (isSearch ? "searchedService" : "service");
+    const column = (survey.cluster && columns[survey.cluster.role]) ?? (isSearch ? "searchedService" : "service");
     const fitting = GENERATORS.filter((one) => one.weights[column] > 0 && one.countOpeningRuns(subject) > 0);
     if (fitting.length === 0) return [DENSE];
     // Races need no fault, so they come first. A service's simple findings should come before those of a dense storm.

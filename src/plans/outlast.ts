@@ -1,15 +1,12 @@
 import type { Micros } from "../trace/record.ts";
-
-const MS: Micros = 1_000;
-const SECOND: Micros = 1_000_000;
+import { MS, roundUp, SECOND } from "../text/units.ts";
 
 /** The length of a fault during which this timer certainly fires. */
 export function outlast(timer: Micros): Micros {
-  return roundUp(timer * 1.2 + 200 * MS);
+  return roundUpReadably(timer * 1.2 + 200 * MS);
 }
 
 /** Rounds up to a time that a person would write. */
-export function roundUp(time: number): Micros {
-  const unit = time < 3 * SECOND ? 100 * MS : SECOND;
-  return Math.ceil(time / unit) * unit;
+export function roundUpReadably(time: number): Micros {
+  return roundUp(time, time < 3 * SECOND ? 100 * MS : SECOND);
 }

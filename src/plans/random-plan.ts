@@ -8,7 +8,7 @@ import type { Survey } from "../survey/survey.ts";
 import type { Micros } from "../trace/record.ts";
 import type { Budget } from "./budget.ts";
 import { canProlong } from "./cluster-load.ts";
-import { MS, type Draw, type Drawn, type Subject } from "./draw.ts";
+import { type Draw, type Drawn, type Subject } from "./draw.ts";
 import { FaultList } from "./fault-list.ts";
 import { canFollowFaults, countFromServed, fitLoad } from "./fit-load.ts";
 import { addValidFaults, recheck } from "./generate-plan.ts";
@@ -16,6 +16,7 @@ import { DENSE, dealSeed, type Turn } from "./generators.ts";
 import { Permit } from "./permit.ts";
 import { BUILT_IN_SCALE } from "./storm/scale.ts";
 import { drawVariations } from "./variation.ts";
+import { MS } from "../text/units.ts";
 
 export interface PlanOptions {
   /** Replaces the budget of the plan. */
@@ -67,27 +68,27 @@ export interface RunChoices extends Pick<Draw, "seed" | "branch"> {
   /** Replaces that of the subject, which may lack the scale. */
   readonly survey?: Survey;
   /** False keeps the clients and the end of the scenario as they are written, also in a search. */
-  readonly isVaried?: boolean;
+  readonly mayChangeLoad?: boolean;
 }
 
 export function drawRun(
   subject: Subject,
   turn: Turn,
-  { seed, branch, base, survey = subject.survey, isVaried = true }: RunChoices,
+  { seed, branch, base, survey = subject.survey, mayChangeLoad = true }: RunChoices,
 ): DrawnRun {
   const { scenario } = base;
   // The dense storms of Faultline's own programs are the same in every command.
   const seen = turn.generator === DENSE && !hasProjectNodes(scenario) ? undefined : survey;
-  const mayProlong = subject.isSearch && isVaried;
+  const mayProlong = subject.isSearch && mayChangeLoad;
   const { from, to } = findWindow(base, seen, { mayProlong, isAimed: turn.generator.needsScale !== true });
   const isOpen = to === undefined && turn.generator.needsScale === true && canFollowFaults(scenario, seen);
   const { drawn, list } = drawFaults(subject, turn, { seed, branch, template: base, survey, from, to, isOpen });
-  const varied = isVaried && drawn.vary !== undefined ? recheck(base, drawn.vary(base.input)) : base;
+  const varied = mayChangeLoad && drawn.vary !== undefined ? recheck(base, drawn.vary(base.input)) : base;
   const { plan: _, ...input } =
     seen === undefined
       ? varied.input
-      : fitLoad(varied, seen, { drawn, list, isFree: to === undefined, isOpen, isVaried });
-  const hasSetUp = seen?.cluster?.standing === "subject" || seen?.nodes.some(({ isSetUp }) => isSetUp) === true;
+      : fitLoad(varied, seen, { drawn, list, isFree: to === undefined, isOpen, mayChangeLoad });
+  const hasSetUp = seen?.cluster?.role === "under-test" || seen?.nodes.some(({ isSetUp }) => isSetUp) === true;
   const mayShift = seen?.servedAt !== undefined && to === undefined && (isOpen || (hasSetUp && scenario.isOpenEnded));
   const faults: readonly Draft[] = mayShift ? countFromServed(list.faults, seen) : list.faults;
   return { ...drawn, loaded: addValidFaults({ ...base, input }, faults) };
@@ -121,8 +122,8 @@ function findWindow(
   if (survey === undefined || scenario.plan?.window !== undefined) return { from: first, to: last };
   const statesEnd = input.duration !== undefined || input.workload?.some(({ until }) => until !== undefined) === true;
   const isFree = (mayProlong || !statesEnd) && canProlong(loaded, survey);
-  const { formedAt = 0, standing } = survey.cluster ?? {};
-  const mayWait = standing === "subject" && formedAt < survey.window[1];
+  const { formedAt = 0, role } = survey.cluster ?? {};
+  const mayWait = role === "under-test" && formedAt < survey.window[1];
   const from = Math.max(survey.window[0], mayWait ? Math.ceil(formedAt / MS) * MS : 0);
   if (isFree) return { from, to: undefined };
   if (!isAimed && !isServiceStack(scenario, survey))

@@ -1,7 +1,7 @@
 // Changes to a scenario that keep generated faults from raising false alarms.
 import { microsOf } from "../sim/faults/drawing.ts";
 import type { Micros } from "../trace/record.ts";
-import { formatDuration, parseDuration } from "../text/units.ts";
+import { formatDuration, parseDuration, SECOND } from "../text/units.ts";
 import { findWorkload } from "../lab/pack/lookups.ts";
 import type { Draft } from "../lab/pack/incident.ts";
 import type { Catalog, LoadedScenario, Scenario, ScenarioInput } from "../lab/scenario/model.ts";
@@ -12,8 +12,6 @@ import { endsWithFinalReads, endsWithWorkloads, hasGenerator, workloadUntil } fr
 import { runsFile } from "../survey/fault-permissions.ts";
 import type { Survey } from "../survey/survey.ts";
 import { isAtCall } from "../sim/faults/trigger.ts";
-
-const SECOND: Micros = 1_000_000;
 
 /** The longest timer that a recovery is taken to wait for. */
 const RECOVERY_MAX: Micros = 60_000_000;

@@ -2,7 +2,7 @@
 // Each can break a rule that counts requests or expects fresh data. So a failure counts only if its reference passes: the same
 // scenario without generated faults, and with everything happening one after another.
 import type { Micros } from "../trace/record.ts";
-import { formatDuration } from "../text/units.ts";
+import { formatDuration, SECOND } from "../text/units.ts";
 import { findWorkload } from "../lab/pack/lookups.ts";
 import { isServiceStack, runsFile } from "../survey/fault-permissions.ts";
 import type { Workload } from "../lab/pack/workload.ts";
@@ -12,8 +12,6 @@ import { endsWithWorkloads } from "../lab/scenario/timeline.ts";
 import { checkScenario } from "../lab/scenario/validate.ts";
 import type { SearchFamily } from "../sim/faults/actions.ts";
 import { isService } from "../lab/scenario/services.ts";
-
-const SECOND: Micros = 1_000_000;
 
 /** A scenario that is searched, without the faults that generated ones replace. */
 export interface SearchedScenario {
@@ -64,7 +62,7 @@ export function withWindow(input: ScenarioInput, [from, to]: readonly [Micros, M
 
 /** A cluster under test meets its faults with the files of its first boot on its disks, unless its scenario says otherwise. */
 export function withSettledDisks(input: ScenarioInput, { cluster }: Survey): ScenarioInput {
-  if (cluster?.standing !== "subject" || cluster.operations === "none" || cluster.durable.length === 0) return input;
+  if (cluster?.role !== "under-test" || cluster.operations === "none" || cluster.durable.length === 0) return input;
   return { ...input, explore: { writeBack: true, ...input.explore } };
 }
 

@@ -35,7 +35,7 @@ export interface Disk {
   syncDirectory(directory: string): Promise<void>;
   /** Identity of a directory; `""` is the root. Only a disk that is part of a machine's file system supports it. */
   directory?(directory: string): Promise<DiskDirectory>;
-  /** For code that cannot wait. Not everywhere is one. */
+  /** Synchronous access, for code that cannot wait. Absent on hosts that have none. */
   readonly now?: DiskNow;
 }
 

@@ -1,4 +1,4 @@
-// The production code: components and programs that run unchanged in the simulator and on real machines.
+// The interface between a program and its node. Code that uses only this runs unchanged in the simulator and on real machines.
 //
 // An example. A program receives everything that is not deterministic from its node:
 //
@@ -12,7 +12,7 @@
 //
 // A *port* is such an interface between code and its machine: clock, timers, random numbers, transport, disk and observer. An *adapter*
 // implements a port, in `sim` for the simulator and in `live` for a real machine. A *component*, such as Raft or the lock, is a class
-// over ports. A *program* puts components together, and is what a node runs. Nothing in `system` knows that a simulator exists.
+// over ports. A *program* puts components together, and is what a node runs. Components and programs never import the simulator.
 import type { NodeId } from "./node-id.ts";
 import type { Caches } from "./caches.ts";
 import type { Clock } from "./clock.ts";
@@ -32,12 +32,12 @@ import type { WatchdogPort } from "./watchdog.ts";
 
 export { nodeId, type NodeId } from "./node-id.ts";
 
-/** Everything outside a node that its program may touch. Nothing else exists for it. */
+/** A program's only access to the outside: time, random numbers, the network and the disk. */
 export interface NodeEnv {
   readonly id: NodeId;
-  /** 1 for the first start, one more with every restart. */
+  /** Counts the starts of the process, from 1. */
   readonly incarnation: number;
-  /** The other nodes that run the same program, in order; never holds `id`. Services beside them are named by configuration. */
+  /** The other nodes that run the same program, in order and without this node. The settings name any other services. */
   readonly peers: readonly NodeId[];
   readonly clock: Clock;
   readonly timers: Timers;
@@ -45,15 +45,15 @@ export interface NodeEnv {
   readonly transport: Transport;
   readonly disk: Disk;
   readonly observer: Observer;
-  /** Not everywhere is one. */
+  /** Absent on hosts that have none. */
   readonly watchdog?: WatchdogPort;
   /** Services of the machine that continue without the process. Only simulated machines have it. */
   readonly machine?: Machine;
-  /** Only simulated processes have it. */
+  /** The CPU time of the process. Only simulated processes have it. */
   readonly scheduler?: Scheduler;
-  /** Only a simulated process whose group has a `protocol` has them. */
+  /** Standard input and output. Only a simulated process whose group has a `protocol` has them. */
   readonly streams?: StandardStreams;
-  /** Services that settings name and that are no nodes. A simulated world has nodes instead. */
+  /** External services that the settings name. Absent in a simulation, where every service is a node. */
   readonly services?: Services;
   /** Only simulated nodes have them. */
   readonly caches?: Caches | undefined;
@@ -81,11 +81,11 @@ export interface ConfigSchema<Config = unknown> {
 export interface Program<Config = unknown> {
   readonly name: string;
   /**
-   * Checks what {@link start} is given, for scenarios before anything runs. A text that names a node carries `.meta({ names: "node" })`, or
-   * `"peer"` for a node that runs the same program, `"other"` for one that does not. Without a schema any settings will do.
+   * Validates the settings for {@link start} when a scenario is loaded. Without a schema, all settings are accepted. Mark a string that
+   * names a node with `.meta({ names: "node" })`. Use `"peer"` if that node must run the same program, and `"other"` if it must not.
    */
   readonly config?: ConfigSchema;
-  /** The settings with every default. Results store these, so that rules and reports repeat no default of the program. */
+  /** Returns the settings with all defaults filled in. Results store them, so rules and reports need not know the program's defaults. */
   resolve?(config: Config): object;
   /**
    * Handling of non-deterministic calls, such as `Date.now()`, `setTimeout` or `fetch`, on a simulated node. By default
@@ -93,12 +93,12 @@ export interface Program<Config = unknown> {
    * use only their {@link NodeEnv}.
    */
   readonly ambient?: "refuse";
-  /** Present for a real executable. Servers then offer it no simulated TLS, which it could not speak. */
+  /** Present for a real executable. It cannot speak simulated TLS, so servers do not offer that. */
   readonly realTls?: RealTls;
   start(env: NodeEnv, config: Config, options?: BootOptions): RunningProgram;
-  /** Frees what it holds outside the simulation for this node, when the run has ended. */
+  /** Frees this node's real resources, such as processes and files, when the run has ended. */
   onRunEnd?(id: NodeId): void;
-  /** @internal With `onRunEnd`: true if that is so little that another run may start before it is freed. */
+  /** @internal True if another run may start before `onRunEnd` has freed those resources. */
   readonly allowsOverlap?: boolean;
   /** For a scenario with `snapshot`: returns the data that it keeps outside the disk of this node, whose process has stopped. */
   capture?(id: NodeId): unknown;
@@ -111,12 +111,12 @@ export interface RunningProgram {
   readonly access?: MachineAccess;
   /** Present for a Node.js file: runs a CommonJS module in its process, and returns its exports. */
   evaluate?(source: string): unknown;
-  /** An orderly end; a crash never calls it. */
+  /** Called at a graceful shutdown, and never at a crash. */
   stop?(): void;
   /**
-   * Frees what it holds outside the simulation, when its process has ended in whatever way. It must record nothing.
+   * Frees real resources when the process has ended for any reason. It must not write a record.
    *
-   * @param end.losesUnsynced  True at a power loss that takes the writes that were not synced.
+   * @param end.losesUnsynced  True at a power loss that discards unsynced writes.
    */
   onProcessEnd?(end?: { readonly losesUnsynced: boolean }): void;
   /**
@@ -133,8 +133,8 @@ export interface RunningProgram {
    */
   caught?(error: unknown, isRejection: boolean): boolean;
   /**
-   * Receives an order of an operator or of a fault, such as a new mode or a delay, outside the program's network.
-   * @throws {FaultlineError} for an unknown order.
+   * Receives a command from an operator or a fault, such as a new mode or a delay, outside the program's network.
+   * @throws {FaultlineError} for an unknown command.
    */
-  control?(order: Message): void;
+  control?(command: Message): void;
 }

@@ -84,7 +84,7 @@ function writeHeadline(
   { observation, shown, tolerance, level, extra, missing }: ExperimentVerdict,
   locations: readonly string[],
 ): string {
-  const [a = "", b = ""] = tolerance.requests.map(({ name }) => shorten(name));
+  const [a = "", b = ""] = tolerance.requests.map(({ name }) => keepEndOfPath(name));
   if (rule === "atomic") {
     const twice = shown[1]?.[1];
     const rest = twice && compareData(observation, twice, tolerance);
@@ -98,7 +98,7 @@ function writeHeadline(
     ? `${a}, sent ${isOneText ? "twice" : "by two clients"} at once,`
     : `${a} and ${b}, sent at once,`;
   const leave = isOneRoute ? "leaves" : "leave";
-  if (level === "read") return `${subject} ${leave} ${shorten(locations[0] ?? "a read")} with a wrong answer`;
+  if (level === "read") return `${subject} ${leave} ${keepEndOfPath(locations[0] ?? "a read")} with a wrong answer`;
   const isOutside = [...extra, ...missing].every(({ change }) => change.holds === "effects");
   return isOutside
     ? `${subject} ${isOneRoute ? "has" : "have"} effects that no order has`
@@ -106,7 +106,7 @@ function writeHeadline(
 }
 
 /** A long path keeps its end: `POST …/production/on`. */
-function shorten(name: string): string {
+function keepEndOfPath(name: string): string {
   const [, method, end] = /^(\S+) \S+?(\/.{1,28})$/.exec(name) ?? [];
   return name.length <= NAME_MAX || end === undefined ? name : `${method ?? ""} …${end}`;
 }

@@ -9,7 +9,7 @@ import {
   type Metrics,
   type WorkMeasurement,
 } from "./metrics.ts";
-import { formatRounded, listWords, plural } from "../text/words.ts";
+import { capitalize, formatRounded, listWords, plural } from "../text/words.ts";
 
 /** The downtime of further kinds of work is only counted. */
 const DOWN_WORK_MAX = 3;
@@ -60,10 +60,6 @@ export function describeOverlap(overlap: Measurement): string {
   if (nodes !== undefined) return `${listWords(nodes)} both acknowledged writes for ${time}`;
   if (isOfDeployment) return `both processes sent ${work} for ${time}, the old one and the new one`;
   return `two replicas led at once for ${time}: both sent ${work}, which only one replica does without faults`;
-}
-
-function capitalize(word: string): string {
-  return word.charAt(0).toUpperCase() + word.slice(1);
 }
 
 function describeDowntime(downtime: Measurement): string[] {

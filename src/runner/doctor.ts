@@ -8,7 +8,7 @@ import { placeOf } from "../lab/run/stack-frames.ts";
 import { firstDivergence } from "./verify.ts";
 import type { LoadedScenario } from "../lab/scenario/model.ts";
 import type { Trace } from "../trace/trace.ts";
-import { runElsewhere, type Elsewhere, type Runtime } from "../lab/run/elsewhere.ts";
+import { runInChild, type ChildRunOptions, type Runtime } from "../lab/run/run-in-child.ts";
 import { ALL_SURROUNDINGS, SURROUNDINGS, type Surroundings } from "../lab/run/surroundings.ts";
 import { generatePlan } from "../examine/draw-faults.ts";
 import { examine } from "../examine/examine.ts";
@@ -142,12 +142,16 @@ class Doctor {
     return examine({ scenario: this.#loaded, seed: this.#options.seed, keepTrace: true, listeners });
   }
 
-  async #elsewhere(name: Check["name"], first: Other, how: Pick<Elsewhere, "runtime" | "surroundings">): Promise<void> {
+  async #elsewhere(
+    name: Check["name"],
+    first: Other,
+    how: Pick<ChildRunOptions, "runtime" | "surroundings">,
+  ): Promise<void> {
     const note = how.runtime === undefined ? describe(how.surroundings) : `${how.runtime.version} ${how.runtime.path}`;
-    await this.#check(name, first, () => runElsewhere({ ...this.#place(), ...how }), { note, how });
+    await this.#check(name, first, () => runInChild({ ...this.#place(), ...how }), { note, how });
   }
 
-  #place(): Pick<Elsewhere, "path" | "scenarioName" | "seed" | "script"> {
+  #place(): Pick<ChildRunOptions, "path" | "scenarioName" | "seed" | "script"> {
     const { seed, script } = this.#options;
     return { path: this.#path, scenarioName: this.#loaded.scenario.name, seed, script };
   }
@@ -156,7 +160,7 @@ class Doctor {
     name: Check["name"],
     first: Other,
     run: (writer?: WriterOf) => Promise<Other>,
-    { note = "", how }: { note?: string; how?: Pick<Elsewhere, "runtime" | "surroundings"> } = {},
+    { note = "", how }: { note?: string; how?: Pick<ChildRunOptions, "runtime" | "surroundings"> } = {},
   ): Promise<void> {
     let second: Other;
     try {
@@ -179,8 +183,8 @@ class Doctor {
   }
 
   /** Finds the code that writes a record, in a run under the same conditions as the different one. */
-  async #framesAt(record: number, how: Pick<Elsewhere, "runtime" | "surroundings">): Promise<readonly string[]> {
-    const { frames } = await runElsewhere({ ...this.#place(), ...how, writerOf: record });
+  async #framesAt(record: number, how: Pick<ChildRunOptions, "runtime" | "surroundings">): Promise<readonly string[]> {
+    const { frames } = await runInChild({ ...this.#place(), ...how, writerOf: record });
     return frames;
   }
 
@@ -205,7 +209,7 @@ class Doctor {
     if (at < 0 && failed < 0) return;
     const suspects: string[] = [];
     for (const surroundings of SURROUNDINGS) {
-      const digest = await runElsewhere({ ...this.#place(), surroundings: [surroundings] }).then(
+      const digest = await runInChild({ ...this.#place(), surroundings: [surroundings] }).then(
         (other) => other.digest,
         () => "",
       );

@@ -2,7 +2,7 @@ import type { RunResult } from "../results/result.ts";
 import { RECORD_WIDTH, Column } from "../trace/column.ts";
 import type { Trace } from "../trace/trace.ts";
 import { recordText } from "../trace/text-trace.ts";
-import { runElsewhere } from "../lab/run/elsewhere.ts";
+import { runInChild } from "../lab/run/run-in-child.ts";
 
 /** The first record in which two runs differ. */
 export interface Divergence {
@@ -57,7 +57,7 @@ export interface Verification {
 /** Runs the scenario of a finished run again, in another process, and compares. */
 export async function verifyRun(result: RunResult, trace: Trace, script: string): Promise<Verification> {
   if (result.source === undefined) throw new Error("Only scenarios from files can run in another process.");
-  const second = await runElsewhere({
+  const second = await runInChild({
     path: result.source.path,
     scenarioName: result.scenarioName,
     seed: result.seed,

@@ -1,8 +1,6 @@
 // The times by which a service's return to normal is judged.
 import type { Micros } from "../trace/record.ts";
-
-const SECOND: Micros = 1_000_000;
-const MINUTE: Micros = 60 * SECOND;
+import { MINUTE, SECOND } from "../text/units.ts";
 
 /** All waits. Each grows by {@link GAPS} of the work's usual gaps, so that a slow job has its turns. */
 export const TIMES = {

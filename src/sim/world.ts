@@ -41,10 +41,10 @@ export interface SimWorldOptions {
   readonly kernel: Kernel;
   readonly rng: Rng;
   readonly nodes: readonly NodeSpec[];
-  /** Names that faults accept for several nodes. */
+  /** Named groups of nodes, which a fault can target. */
   readonly groups?: ReadonlyMap<string, readonly string[]>;
   readonly clusters?: ClusterList;
-  /** Names in DNS beside those of the nodes. */
+  /** DNS names in addition to the names of the nodes. */
   readonly hostNames?: ReadonlyMap<string, readonly string[]>;
   /** Fixed IPv4 addresses by node. */
   readonly addresses?: ReadonlyMap<string, string>;
@@ -60,7 +60,7 @@ export interface SimWorldOptions {
 
 /**
  * Simulated machines on one network. Call its control methods (`crash`, `pause`, …) inside {@link SimWorld.at}. They
- * return true if they changed anything; crashing a node that is down is no error.
+ * return true if they changed anything; crashing a node that is down is not an error.
  */
 export class SimWorld {
   readonly kernel: Kernel;
@@ -175,7 +175,7 @@ export class SimWorld {
     for (const node of this.nodes) node.close();
   }
 
-  /** Starts a node that is down; the event is scheduled at this moment. */
+  /** Schedules the start of a node that is down, at the current time. */
   start(id: NodeId): boolean {
     return this.node(id).start("start");
   }
@@ -184,22 +184,22 @@ export class SimWorld {
     for (const node of this.nodes) node.start("start");
   }
 
-  /** Makes all that these nodes have written so far durable; by default every node. It takes no time, and leaves no record. */
+  /** Syncs everything that these nodes, by default all, have written. It takes no time, and leaves no record. */
   writeBack(ids: readonly string[] = this.nodes.map(({ id }) => id)): void {
     for (const id of ids) this.node(id).disk.writeBack();
   }
 
-  /** Power loss. */
+  /** Cuts the power of the machine. */
   crash(id: NodeId): boolean {
     return this.node(id).crash();
   }
 
-  /** Ends the process only. */
+  /** Kills the process. The machine and its page cache stay up. */
   kill(id: NodeId): boolean {
     return this.node(id).kill();
   }
 
-  /** Starts a node again that is down, as its next incarnation; the event is scheduled at this moment. */
+  /** Schedules the restart of a node that is down, at the current time. */
   restart(id: NodeId): boolean {
     return this.node(id).start("restart");
   }
@@ -213,12 +213,12 @@ export class SimWorld {
     return this.node(id).resume();
   }
 
-  /** An orderly end. */
+  /** Shuts the process down gracefully. */
   stop(id: NodeId): boolean {
     return this.node(id).stop();
   }
 
-  /** Schedules work of the world (faults, drivers): an event in which no node code runs. */
+  /** Schedules an event in which no program runs, such as the start of a fault. */
   at(time: Micros, work: () => void): void {
     this.kernel.schedule(time, this.#worldHandler, 0, 0, work);
   }

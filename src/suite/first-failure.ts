@@ -9,10 +9,8 @@ import { surveyWatched } from "../examine/discovery.ts";
 import { SURVEY_SEED } from "../survey/survey.ts";
 import type { Micros } from "../trace/record.ts";
 import type { RunResult } from "../results/result.ts";
-import { formatDuration, parseDuration } from "../text/units.ts";
+import { formatDuration, parseDuration, SECOND } from "../text/units.ts";
 import { examine } from "../examine/examine.ts";
-
-const SECOND: Micros = 1_000_000;
 
 /** The run without faults as an ordinary scenario that ends soon after its first failure. */
 export interface FailedStart {

@@ -133,7 +133,7 @@ function judgeTimings(row: PlannedRow, { played, timings }: Timings, context: Ro
     refusals.length > 0 || failures.fresh.some((own) => own.known.length === 0 && ofFault.includes(own));
   const mayEnd = hasNewFailure && outcomes.length < timings && !isUpdate && !isExcused;
   const endsEarly = mayEnd && !hasGrownCost(row, outcomes, context);
-  // What the further timings cost counts, so a row that only costs more may be shown by one of them.
+  // Extra timings count towards a row's cost, so the worst timing may be one of them.
   const shown = judged.verdict === "failed" ? outcomes : [...outcomes, ...further];
   const worst = findWorst(regressions.length > 0 ? shown : outcomes, {
     verdict: judged.verdict,

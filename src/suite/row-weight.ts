@@ -1,10 +1,9 @@
 // Predicts the work of each row, so that `--shard` can divide a table evenly. Every shard must come to the same division on its own
 // machine, so no real time enters here.
-import type { Micros } from "../trace/record.ts";
 import type { RowRun } from "./run-rows.ts";
 import type { SuiteRun } from "./suite-run.ts";
+import { SECOND } from "../text/units.ts";
 
-const SECOND: Micros = 1_000_000;
 /** The weight of one run about which nothing is known, in records. */
 export const RUN_WEIGHT = 10_000;
 /** A run that fails waits for a long time, and is then repeated to identify its failure. */

@@ -11,7 +11,7 @@ export function withLateChecks({ scenario, input }: LoadedScenario, survey: Surv
   const hasDefaultEnd = workload.length === 0 && finals.length > 0 && (plan ?? explore?.window) === undefined;
   const [from, to] = survey.window;
   const latest = findLatestFault(scenario);
-  if (!hasDefaultEnd || isOpenEnded || latest <= to || survey.cluster?.standing === "subject") return undefined;
+  if (!hasDefaultEnd || isOpenEnded || latest <= to || survey.cluster?.role === "under-test") return undefined;
   return { ...input, explore: { ...input.explore, window: [formatDuration(from), formatDuration(latest)] } };
 }
 

@@ -18,7 +18,7 @@ export function watchSetUp(
 
 /** The founder of a cluster may serve clients while the others are still joining. */
 function watchForming({ trace, kernel }: SimWorld, { cluster }: Pick<Survey, "cluster">): () => boolean {
-  if (cluster?.standing !== "subject" || cluster.operations !== "history") return () => true;
+  if (cluster?.role !== "under-test" || cluster.operations !== "history") return () => true;
   const awaited = cluster.doAllServe === true ? cluster.peers : [];
   const successes = new Successes();
   trace.listen(successes);

@@ -2,8 +2,8 @@ import type { Micros } from "../trace/record.ts";
 import type { Survey } from "./survey.ts";
 import type { Scenario } from "../lab/scenario/model.ts";
 import { defaultWindow, endsWithWorkloads } from "../lab/scenario/timeline.ts";
+import { SECOND } from "../text/units.ts";
 
-const SECOND: Micros = 1_000_000;
 /** Work that clients left behind counts for so long. A site that lasts longer is periodic. */
 const BACKLOG_MAX: Micros = 20 * SECOND;
 

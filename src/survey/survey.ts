@@ -156,7 +156,7 @@ export interface Survey {
   /** Present if it has a Node.js service. */
   readonly service?: ServiceSurvey;
   /** In a suite, by the first node of a group: the sites of the calls that it makes only after SIGTERM, in their order. */
-  readonly farewells?: Readonly<Record<string, readonly string[]>>;
+  readonly shutdownCalls?: Readonly<Record<string, readonly string[]>>;
   /** True if a script under `workload` ended by itself. */
   readonly hasFiniteScript?: true;
   /** If incidents run on another form of the scenario: the survey of that form, or why it fails, as a clause. */

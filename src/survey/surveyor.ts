@@ -202,7 +202,7 @@ export class Surveyor {
       hasLeader: this.#leaders.size > 0,
       storage: inferStorage(this.#scenario, {
         writing: this.#writing,
-        peers: cluster?.standing === "subject" ? cluster.peers : [],
+        peers: cluster?.role === "under-test" ? cluster.peers : [],
         oneOffs: [...this.#oneOffs.keys()],
       }),
       ...(this.#hasChoice && ({ hasChoice: true } as const)),

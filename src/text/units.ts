@@ -1,6 +1,10 @@
 /** Simulated time: integer microseconds since the start of the run. */
 export type Micros = number & { readonly __unit?: "us" };
 
+export const MS: Micros = 1_000;
+export const SECOND: Micros = 1_000_000;
+export const MINUTE: Micros = 60_000_000;
+
 const UNITS: Readonly<Record<string, number>> = {
   us: 1,
   µs: 1,
@@ -61,6 +65,11 @@ export function formatDuration(micros: Micros): string {
 /** {@link formatDuration} for a time in milliseconds. */
 export function formatMilliseconds(ms: number): string {
   return formatDuration(ms * 1_000);
+}
+
+/** Rounds a time up to a multiple of `unit`. */
+export function roundUp(time: Micros, unit: Micros): Micros {
+  return Math.ceil(time / unit) * unit;
 }
 
 /** 2026-01-01T00:00:00Z: what a correct wall clock shows when a run begins. */

@@ -40,6 +40,11 @@ export function formatRounded(micros: number): string {
   return `${(Math.round(micros / step) * step) / 1_000_000} s`;
 }
 
+/** Makes the first letter a capital. */
+export function capitalize(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
+}
+
 /** Ends a text with a full stop, unless it already ends with a punctuation mark. */
 export function sentence(text: string): string {
   return /[.!?…]$/.test(text) ? text : `${text}.`;

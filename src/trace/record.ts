@@ -18,7 +18,7 @@ import type { Fields, Message, Outcome, Plain } from "../data/plain.ts";
 
 export type { Micros };
 
-/** Index of a record in its run, from 0; counts every record, kept or not. −1 means none. */
+/** Index of a record in its run, from 0; it counts every record, whether it is kept or not. −1 means none. */
 export type RecordId = number;
 
 /** Source of a record: the simulated world (ground truth) or a program (a claim). */
@@ -29,11 +29,11 @@ interface RecordBase {
   readonly time: Micros;
   /** The node at which it happened; `""` for the world itself. */
   readonly node: string;
-  /** The record whose handling produced this one; −1 at the roots. */
+  /** The record whose handling produced this one; −1 if there is none. */
   readonly cause: RecordId;
 }
 
-/** A node handed a message to the network. Its `id` names the message from then on. */
+/** A node handed a message to the network. Later records refer to the message by this `id`. */
 export interface SentRecord extends RecordBase {
   readonly kind: "sent";
   readonly to: string;
@@ -58,7 +58,7 @@ export type DropReason =
   | "unknown-node"
   | "blackhole"
   | "corrupt";
-/** A copy of a message ended. `node` is the receiver it never reached; `fault` the fault that did it, `""` for none. */
+/** A copy of a message was lost. `node` is its intended receiver, and `fault` is the fault that dropped it, or `""`. */
 export interface DroppedRecord extends RecordBase {
   readonly kind: "dropped";
   readonly from: string;
@@ -114,13 +114,13 @@ export interface FaultRecord extends RecordBase {
   /** At `start`: `kind`, a JSON text of the spec and of the resolved targets. At `stop`: `touched`. */
   readonly fields: Fields;
 }
-/** A timer of a node's program fired. Its cause is the record during which it was armed. */
+/** A timer of a node's program fired. Its cause is the record during which the timer was set. */
 export interface TimerRecord extends RecordBase {
   readonly kind: "timer";
   readonly name: string;
 }
 
-/** Everything a run can record: the closed vocabulary of checkers, digest and timeline. */
+/** Every kind of record. Rules, the digest and the timeline read only these. */
 export type TraceRecord =
   | SentRecord
   | DeliveredRecord

@@ -125,7 +125,7 @@ it("says what the trials without each fault have shown", () => {
 });
 
 it("does not say that services which call each other form a cluster", () => {
-  const swept = { survey: { cluster: { standing: "part", peers: ["w1", "ledger"] } } } as unknown as SweptScenario;
+  const swept = { survey: { cluster: { role: "part", peers: ["w1", "ledger"] } } } as unknown as SweptScenario;
   expect(listClusterFacts(swept).join()).toContain("Some runs try the recipes for a cluster on w1 and ledger.");
 });
 

@@ -71,7 +71,7 @@ describe.each(BUGS)("a resource that $title", ({ bug, scale, faults }) => {
     const search = new DrawnRuns(loaded, (await surveyScenario(loaded)).survey);
     let headline: string | undefined;
     for (let seed = 1; seed <= SEARCH_RUNS_MAX && headline === undefined; seed++) {
-      const { result } = await search.run({ seed: String(seed) }, { isVaried: true });
+      const { result } = await search.run({ seed: String(seed) }, { mayChangeLoad: true });
       headline = findVerdict(result).violation?.headline;
     }
     expect(headline).toBe(ACCEPTED);

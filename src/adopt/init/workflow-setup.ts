@@ -17,8 +17,8 @@ const VERSION_FILES = [".nvmrc", ".node-version"];
 
 /** By the name of an image: the action that installs its runtime, and the input for the version. */
 const RUNTIMES = {
-  python: ["actions/setup-python@v6", "python-version"],
-  golang: ["actions/setup-go@v6", "go-version"],
+  python: ["actions/setup-python@v7", "python-version"],
+  golang: ["actions/setup-go@v7", "go-version"],
   ruby: ["ruby/setup-ruby@v1", "ruby-version"],
 } as const;
 

@@ -2,7 +2,7 @@
 //
 // - Redis: `redis-granter.ts` binds each request to one *life* of the server, which ends with a restart, a promotion, a flush or a new
 //   replica. `server-epochs.ts` asks the user's `epochOf` for the number of that life. `known-primaries.ts` has the servers that the client
-//   has met, which decides when one is refused. With `overtaken-grants.ts`, a client that has had a larger token tells the holder.
+//   has met, which decides when one is refused. With `overtaken-grants.ts`, a client that has had a larger token notifies the holder.
 // - PostgreSQL: `postgres/lock-statements.ts` has one statement for each request, and `postgres-granter.ts` gives it a time limit.
 //   `pools.ts` borrows and discards connections, and `backend-budget.ts` bounds those that are left waiting on the server.
 //   `table-router.ts` finds the table of each connection. `sql` has what the lock shares with the SQL guard.
@@ -33,13 +33,13 @@ import { always, faultPoint } from "../assertions/assertions.ts";
 
 export interface LockClientPorts extends Partial<Ports> {
   /**
-   * Shortest pause between two attempts of a waiter, integer ms ≥ 1; up to as much again is added at random. By
+   * Shortest pause between two attempts of a waiter, integer ms ≥ 1; random jitter can double it. By
    * default it grows from 4 to 100 while one holder keeps the lock, or others keep getting it.
    */
   readonly retryMs?: number;
 }
 
-/** An attempt; `unanswered` and `unusable` say that the lock may be granted to us, and that we do not hold it. */
+/** The result of an attempt. After `unanswered` or `unusable`, the server may have granted the lock, but this client does not hold it. */
 interface Attempt {
   readonly result: Acquisition;
   readonly doubt: "none" | "unanswered" | "unusable";
@@ -94,7 +94,7 @@ export class LockClient implements LockPort {
     return untilAborted(this.#takeOver(key, token, options), options.signal);
   }
 
-  /** After an abort it goes on until the request under way has ended, to give back what that was granted. */
+  /** After an abort, it waits for the request in flight, and releases the lock if that request got it. */
   async #acquire(key: string, options: AcquireOptions): Promise<Acquisition> {
     const wanted = acquireOptions(key, options);
     const { signal } = wanted;
@@ -130,7 +130,7 @@ export class LockClient implements LockPort {
     return result;
   }
 
-  /** @param offered  JavaScript may pass what `offer()` returned for a lost lock, or what a store has made of that. */
+  /** @param offered  JavaScript may pass what `offer()` returned for a lost lock, or that value after a round trip through a store. */
   async #takeOver(key: string, offered: unknown, options: AcquireOptions): Promise<Acquisition> {
     const wanted = acquireOptions(key, options);
     wanted.signal?.throwIfAborted();
@@ -242,7 +242,7 @@ function isAborted(signal: AbortSignal | undefined): boolean {
 function untilAborted(acquiring: Promise<Acquisition>, signal: AbortSignal | undefined): Promise<Acquisition> {
   if (signal === undefined) return acquiring;
   return new Promise((resolve, reject) => {
-    // Rejects with the original reason, even if it is no Error.
+    // Rejects with the original reason, even if it is not an Error.
     const fail: (reason: unknown) => void = reject;
     const onAbort = (): void => fail(signal.reason);
     acquiring.finally(followSignal(signal, onAbort)).then((result) => {

@@ -34,7 +34,7 @@ export interface Leaser {
   primaryInfo(): PrimaryInfo | undefined;
   /** `""` while the cluster has no name. */
   clusterId(): string;
-  /** Names the cluster, once and for all: who comes second gets the first one's name. Resolves with the name that holds. */
+  /** Sets the cluster's name if it has none, and returns the stored name. */
   setClusterId(id: string): Promise<string>;
 }
 

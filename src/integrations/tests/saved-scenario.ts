@@ -1,6 +1,6 @@
 // Saves the scenario of a failed test as a file for the command line.
 import { TASK_PROCESS } from "../../runner/package-files.ts";
-import { runElsewhere } from "../../lab/run/elsewhere.ts";
+import { runInChild } from "../../lab/run/run-in-child.ts";
 import { listCodeFiles } from "../../lab/scenario/code-files.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import { findExtension } from "../../search/findings/shrunk-file.ts";
@@ -35,7 +35,7 @@ export async function saveScenario(folder: string, { input, origin, result }: Sc
   const command = `npx faultline replay ${shellWord(path)}${input.found?.seed === seed ? "" : ` --seed ${shellWord(seed)}`}`;
   const files = listCodeFiles(input, origin.scenario.catalog);
   if (files.length === 0) return { path, command };
-  const other = await runElsewhere({
+  const other = await runInChild({
     path,
     scenarioName: input.name,
     seed,

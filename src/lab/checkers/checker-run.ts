@@ -1,6 +1,6 @@
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros, TraceRecord } from "../../trace/record.ts";
-import { formatSeconds } from "../../text/units.ts";
+import { formatSeconds, SECOND } from "../../text/units.ts";
 import type { EffectOrder, Verdict, Violation } from "../../results/verdict.ts";
 import {
   completeFold,
@@ -35,7 +35,6 @@ const REMARKS_MAX = 10;
 /** A site should be the same in every run, but a user's rule may put an id into it. */
 const SITES_MAX = 1_000;
 const REPEATS_MAX = 100;
-const SECOND: Micros = 1_000_000;
 
 /** The violations at one site. */
 interface Tally {

@@ -4,6 +4,7 @@ import type { Micros, RecordId, TraceRecord } from "../../trace/record.ts";
 import type { PrintedLine, Verdict, Violation } from "../../results/verdict.ts";
 import { listViolationsOf, withViolations } from "../../results/violations.ts";
 import type { RunFindings, RunHooks } from "./extension.ts";
+import { shorten } from "../../text/words.ts";
 
 /** Lines that a violation quotes of each node, and the number of such nodes. */
 const LINES_QUOTED = 5;
@@ -69,7 +70,7 @@ export class PrintedLines implements TraceListener, RunHooks {
     if (lines.every(({ text }) => violation.message.includes(text.trim()))) return violation;
     const cause = lines.findLast(({ isCause, time }) => isCause === true && time === violation.time);
     const isQuoted = cause === undefined || violation.nodes.length > 1 || violation.message.includes(cause.text);
-    const message = isQuoted ? violation.message : `${violation.message}: "${shorten(cause.text)}"`;
+    const message = isQuoted ? violation.message : `${violation.message}: "${fitQuote(cause.text)}"`;
     return { ...violation, message, lines };
   }
 
@@ -99,7 +100,6 @@ function isNamedBy({ record, related = [] }: Violation, { id, lastId }: Line): b
   return (id <= record && record <= lastId) || related.some((one) => id <= one && one <= lastId);
 }
 
-function shorten(line: string): string {
-  const text = fitLine(line, MESSAGE_QUOTE_MAX);
-  return text.length <= MESSAGE_QUOTE_MAX ? text : `${text.slice(0, MESSAGE_QUOTE_MAX - 1)}…`;
+function fitQuote(line: string): string {
+  return shorten(fitLine(line, MESSAGE_QUOTE_MAX), MESSAGE_QUOTE_MAX);
 }

@@ -11,7 +11,7 @@
 //    from *packs*, whose parts have their types in `pack`.
 // 2. `run/assemble.ts` builds the world, and `stack` starts the nodes and the clients of the *workload* in their order.
 // 3. The kernel runs. Each *rule* in `checkers` reads the records as they are written.
-// 4. `run/run-result.ts` collects a *verdict* from each rule: holds, violated or not decided. `secrets` masks the result.
+// 4. `run/run-result.ts` collects a *verdict* from each rule: holds, violated or inconclusive. `secrets` masks the result.
 //
 // A feature that needs more of a run joins it as an *extension* (`run/extension.ts`). Every run has one that measures its
 // outages and makes further runs for its rules: the *analysis* (`run/analysis.ts`), which `src/service` implements.
@@ -38,15 +38,15 @@ import { withTally, type Tally, type Purpose } from "./simulations.ts";
 export interface RunOnceOptions extends AssembleOptions {
   /** Ends the run early, with a partial result. Its reason is the exit code, 130 or 143. */
   readonly signal?: AbortSignal;
-  /** Ends the run as not decided shortly before the heap is full. */
+  /** Ends the run as inconclusive shortly before the heap is full. */
   readonly guardsMemory?: boolean;
   /** Called at the end with everything that programs threw, or rejected without a handler. */
   readonly onErrors?: (errors: readonly ProgramError[]) => void;
-  /** @internal Why it is made. Default: `run`. */
+  /** @internal The purpose of the run. Default: `run`. */
   readonly purpose?: Purpose;
   /** @internal Replaces the analysis of the catalog, which judges by this run alone. */
   readonly analysis?: AnalysisExtension;
-  /** @internal Lets the analysis assume an answer. It is called if the result is void, and the run must be made again. */
+  /** @internal Lets the analysis assume an answer. Called if the assumption was wrong, so that the run must be repeated. */
   readonly onWrongAssumption?: (() => void) | undefined;
 }
 
@@ -58,7 +58,7 @@ export interface FinishedRun {
 }
 
 /**
- * Builds the world of a scenario, runs it to its end and judges it. It draws no fault. Its rules may await
+ * Builds the world of a scenario, runs it to its end and judges it. It generates no faults. Its rules may await
  * further runs before it returns.
  *
  * The result depends on the scenario and the seed alone, and contains any error that ended the run.

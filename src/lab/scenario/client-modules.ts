@@ -10,6 +10,7 @@ import { missingFile } from "./run-files.ts";
 import { HEALING_MAX, UNTIL } from "./timeline.ts";
 import { findServingIds } from "./serving-nodes.ts";
 import { WORKLOAD_DEFAULTS } from "./workload-defaults.ts";
+import { SECOND } from "../../text/units.ts";
 
 /** A workload's facts about the module that it calls. */
 export interface ClientFacts {
@@ -29,7 +30,6 @@ export const BUILT_IN_CLIENT = "";
 type Workloads = ReadonlyMap<string, { readonly client?: ClientFacts; readonly builtInClient?: BuiltInClient }>;
 type Parsed = ParsedScenario & { readonly duration?: Micros | undefined };
 
-const SECOND: Micros = 1_000_000;
 const { clientsMin, clientsPerNode, operationsPerSecond, afterFaults } = WORKLOAD_DEFAULTS;
 
 export function checkClientModules(data: Parsed, known: Workloads): Problem[] {

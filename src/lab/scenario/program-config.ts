@@ -2,6 +2,7 @@ import { roundNumbers } from "../../data/exact-json.ts";
 import { parseDuration } from "../../text/units.ts";
 import type { PlainConfig } from "./model.ts";
 import type { Path } from "./problems.ts";
+import { isRecord } from "../../data/plain.ts";
 
 type PlainObject = Readonly<Record<string, PlainConfig>>;
 
@@ -13,7 +14,7 @@ export function programConfig(config: PlainObject): PlainObject {
   const converted: Record<string, PlainConfig> = {};
   for (const [key, value] of Object.entries(roundNumbers(config))) {
     const ms = Array.isArray(value) && value.length > 0 ? allMilliseconds(value) : milliseconds(value);
-    if (ms === undefined) converted[key] = isObject(value) ? programConfig(value) : value;
+    if (ms === undefined) converted[key] = isRecord(value) ? programConfig(value) : value;
     else converted[inMilliseconds(key)] = ms;
   }
   return converted;
@@ -27,7 +28,7 @@ export function writtenPath(config: PlainObject, path: Path): Path {
     ? key
     : (Object.keys(config).find((one) => inMilliseconds(one) === key) ?? key);
   const value = config[own];
-  return [own, ...(value !== undefined && isObject(value) ? writtenPath(value, rest) : rest)];
+  return [own, ...(value !== undefined && isRecord(value) ? writtenPath(value, rest) : rest)];
 }
 
 /** The key that a duration reaches a program under: `poll` and `pollMs` are both `pollMs`. */
@@ -43,8 +44,4 @@ function milliseconds(value: PlainConfig): number | undefined {
 function allMilliseconds(values: readonly PlainConfig[]): number[] | undefined {
   const all = values.map(milliseconds).filter((ms) => ms !== undefined);
   return all.length === values.length ? all : undefined;
-}
-
-function isObject(value: PlainConfig): value is PlainObject {
-  return typeof value === "object" && value !== null && !Array.isArray(value);
 }

@@ -1,7 +1,5 @@
 // The defaults of an entry of `workload`, for the code that applies them and for the descriptions of its keys.
-import type { Micros } from "../../trace/record.ts";
-
-const SECOND: Micros = 1_000_000;
+import { SECOND } from "../../text/units.ts";
 
 export const WORKLOAD_DEFAULTS = {
   prefix: "c",

@@ -23,7 +23,7 @@ export function listClusterFacts(swept: SweptScenario): string[] {
 
 /** Says which nodes form the cluster, and how the search recognises their leader. */
 function describeCluster({ survey }: SweptScenario): string[] {
-  const { peers = [], standing, evidence, failover, takeover } = survey?.cluster ?? {};
+  const { peers = [], role, evidence, failover, takeover } = survey?.cluster ?? {};
   if (peers.length < 2) return [];
   const replaced =
     failover === undefined
@@ -34,7 +34,7 @@ function describeCluster({ survey }: SweptScenario): string[] {
   if (evidence === "messages" && takeover === undefined) leader = `${NO_LEADER} Each has its turn as the victim.`;
   // Services that call each other get a share of the same recipes, but are no cluster.
   const subject =
-    standing === "part"
+    role === "part"
       ? `Some runs try the recipes for a cluster on ${nameNodes(peers)}.`
       : `${nameNodes(peers)} form a cluster.`;
   return [`${subject} ${leader}`];

@@ -1,7 +1,7 @@
 // The end of the output of `sweep`, `explore` and `merge`. Its last line is always the verdict.
 import { uncovered, type SweepResult } from "../../search/sweep/result.ts";
 import { decideSweep, findRouteCoverage, type Circumstances, type SweepVerdict } from "../../search/sweep/verdict.ts";
-import { plural } from "../../text/words.ts";
+import { capitalize, plural } from "../../text/words.ts";
 import { pc } from "./output.ts";
 import { describeMissedBug, isThin } from "../../search/sweep/progress.ts";
 
@@ -67,8 +67,4 @@ function formatTiming({ result, timing }: SweepEnding): string {
   const seconds = timing.wallMs / 1_000;
   const rate = result.plan.plans === "search" ? "" : `, ${(timing.done / seconds).toFixed(1)} runs/s`;
   return `  ${pc.dim(`${seconds.toFixed(1)} s${rate}`)}`;
-}
-
-function capitalize(text: string): string {
-  return text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -6,7 +6,7 @@ import { plainSchema } from "../../lab/scenario/config-schema.ts";
 import type { Random } from "../../ports/random.ts";
 import { formatExactJson, readDigits } from "../../data/exact-json.ts";
 import { nearest } from "../../text/nearest.ts";
-import { byCodeUnit, type Plain } from "../../data/plain.ts";
+import { byCodeUnit, isRecord, type Plain } from "../../data/plain.ts";
 
 export type PlainObject = Readonly<Record<string, Plain>>;
 export type Path = readonly (string | number)[];
@@ -47,10 +47,6 @@ export function isList(value: Plain | undefined): value is readonly Plain[] {
   return Array.isArray(value);
 }
 
-export function isObject(value: Plain | undefined): value is PlainObject {
-  return typeof value === "object" && value !== null && !isList(value);
-}
-
 /** Entries by name. A stored scenario has sorted keys, and its replay must send the same bytes. */
 export function sortedEntries<Value>(object: Readonly<Record<string, Value>>): [string, Value][] {
   return Object.entries(object).sort(([a], [b]) => byCodeUnit(a, b));
@@ -67,14 +63,14 @@ export function fillValue(value: Plain, scope: Scope): Plain {
     return name === undefined ? fillText(value, scope) : (scope.lookUp(name) ?? null);
   }
   if (isList(value)) return value.map((item) => fillValue(item, scope));
-  if (!isObject(value)) return value;
+  if (!isRecord(value)) return value;
   const entries = sortedEntries(value);
   const [key, list] = entries.length === 1 ? (entries[0] ?? []) : [];
   if (key === "oneOf" && isList(list)) return fillValue(list[scope.random.integer(0, list.length - 1)] ?? null, scope);
   if (key === "between" && isList(list)) return scope.random.integer(Number(list[0]), Number(list[1]));
   if (key === BASIC && typeof list === "string")
     return `Basic ${Buffer.from(fillText(list, scope)).toString("base64")}`;
-  if (key === TOKEN && isObject(list))
+  if (key === TOKEN && isRecord(list))
     return toText(list["prefix"]) + signToken(fillValue(list["claims"] ?? {}, scope), toText(list["key"]));
   return Object.fromEntries(entries.map(([name, part]) => [name, fillValue(part, scope)]));
 }
@@ -96,7 +92,7 @@ export function fillKnownNames(value: Plain, scope: Scope): Plain {
       : value;
   }
   if (isList(value)) return value.map((item) => fillKnownNames(item, scope));
-  if (!isObject(value)) return value;
+  if (!isRecord(value)) return value;
   return Object.fromEntries(sortedEntries(value).map(([key, part]) => [key, fillKnownNames(part, scope)]));
 }
 
@@ -132,7 +128,7 @@ export function listPlaceholders(value: Plain | undefined): string[] {
 /** True if a value has a random part. */
 export function hasGenerator(value: Plain): boolean {
   if (isList(value)) return value.some(hasGenerator);
-  if (!isObject(value)) return false;
+  if (!isRecord(value)) return false;
   const keys = Object.keys(value);
   return (keys.length === 1 && GENERATORS.includes(keys[0] ?? "")) || Object.values(value).some(hasGenerator);
 }
@@ -148,7 +144,7 @@ export function validateValue(value: Plain | undefined, path: Path, names: Names
       report(path, `one of ${known} in place of {${name}}; ${hint}`);
     }
   } else if (isList(value)) value.forEach((item, i) => validateValue(item, [...path, i], names, report));
-  else if (isObject(value)) {
+  else if (isRecord(value)) {
     const entries = Object.entries(value);
     for (const [key, part] of entries) {
       const expected = entries.length === 1 ? findMistake(key, part, names) : undefined;
@@ -162,7 +158,7 @@ export function validateValue(value: Plain | undefined, path: Path, names: Names
 function findMistake(key: string, part: Plain, names: Names): string | undefined {
   if (key === "oneOf") return isList(part) && part.length > 0 ? undefined : "a list, such as { oneOf: [tea, rice] }";
   if (key === TOKEN)
-    return isObject(part) && isObject(part["claims"]) && typeof part["key"] === "string"
+    return isRecord(part) && isRecord(part["claims"]) && typeof part["key"] === "string"
       ? undefined
       : 'a key and claims, such as { signedJwt: { key: test, claims: { sub: "{user}" } } }';
   if (key === "between") {
@@ -184,7 +180,7 @@ export function validateHeaders(headers: PlainObject | undefined, path: Path, na
     else if (
       typeof value === "object" &&
       !hasGenerator(value) &&
-      !(isObject(value) && (TOKEN in value || BASIC in value)) &&
+      !(isRecord(value) && (TOKEN in value || BASIC in value)) &&
       readDigits(value) === undefined
     )
       report(place, 'text, with quotes around a "{name}"');

@@ -4,12 +4,13 @@
 //   - { id: kill-2, kind: kill, since: kill-1.stop, at: { before: kill-1.node unusual, nth: 2 }, for: 50ms }
 import type { SearchFamily } from "../../sim/faults/actions.ts";
 import type { Micros } from "../../trace/record.ts";
-import { SECOND, type Draw, type Drawn } from "../draw.ts";
+import { type Draw, type Drawn } from "../draw.ts";
 import type { FaultRef } from "../fault-list.ts";
 import { outlast } from "../outlast.ts";
 import { buildDeck, cycle, deal, pick, shuffle } from "../pick.ts";
 import { Aimer } from "./aimer.ts";
 import type { FaultTarget } from "./search-space.ts";
+import { SECOND } from "../../text/units.ts";
 
 /** The runs of each family, beside one for any other. The first three are also most often combined in one bug. */
 const WEIGHTS: Partial<Record<SearchFamily, number>> = { delays: 3, losses: 3, kills: 4, mixed: 4, pauses: 2 };

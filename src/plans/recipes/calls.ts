@@ -7,10 +7,11 @@ import { LEASES, TIMER_MAX } from "../aimed/aimed.ts";
 import { Aimer } from "../aimed/aimer.ts";
 import { listPermittedCollisions } from "../aimed/load.ts";
 import { findSearchSpace, narrowSite, type FaultTarget, type SearchSpace } from "../aimed/search-space.ts";
-import { formatMs, MS, SECOND, type Draw, type Drawn, type Subject } from "../draw.ts";
+import { formatMs, type Draw, type Drawn, type Subject } from "../draw.ts";
 import type { FaultRef } from "../fault-list.ts";
-import { outlast, roundUp } from "../outlast.ts";
+import { outlast, roundUpReadably } from "../outlast.ts";
 import { buildDeck, cycle, deal, pick } from "../pick.ts";
+import { MS, SECOND } from "../../text/units.ts";
 
 /** The moment at which a contested call is held: the answer of a read, or the request of a write. */
 const RACE_PHASES = { read: "after", write: "before" };
@@ -203,7 +204,7 @@ function leak({ aimer, targets, turn }: Turn): void {
   const needed =
     (chosen.size * steps + REQUESTS_AFTER_LEAK) * Math.max(...[...chosen].map(({ site }) => aimer.findGap(site)));
   if (!isHealingFixed && healedBy === undefined)
-    aimer.moreLoad = Math.min(LEAK_LOAD_MAX, roundUp(Math.max(0, needed - (window[1] - window[0]))));
+    aimer.moreLoad = Math.min(LEAK_LOAD_MAX, roundUpReadably(Math.max(0, needed - (window[1] - window[0]))));
   // The first step has no fault, and shows that the path works.
   for (const target of chosen) for (let nth = 2; nth < steps + 2; nth++) aimer.shoot(target, { nth });
 }

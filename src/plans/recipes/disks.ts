@@ -1,13 +1,14 @@
 // Recipes against the way in which a store keeps its files.
 import type { Draft } from "../../lab/pack/incident.ts";
 import type { Site } from "../../survey/survey.ts";
-import { formatMs, nameNodes, SECOND } from "../draw.ts";
+import { formatMs, nameNodes } from "../draw.ts";
 import type { FaultRef } from "../fault-list.ts";
 import { POWER_LOSS_OF_ALL } from "./absences.ts";
 import type { Cast } from "./cast.ts";
 import { listAll } from "./complications.ts";
 import type { Episode, Fields, Recipe, Way } from "./episode.ts";
 import { isSubject } from "./logs.ts";
+import { SECOND } from "../../text/units.ts";
 
 /** So many files of one member are damaged at once. A store has many, and the shrinker finds the one that matters. */
 const DAMAGED_FILES = 3;

@@ -10,13 +10,14 @@ import { countMinority } from "../../sim/faults/targets.ts";
 import type { RngStream } from "../../sim/kernel/rng.ts";
 import type { Site } from "../../survey/survey.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatMs, listLinks, MS, nameNodes, SECOND, type Draw } from "../draw.ts";
+import { formatMs, listLinks, nameNodes, type Draw } from "../draw.ts";
 import { REFUSED, type FaultRef } from "../fault-list.ts";
 import { pick, shuffle } from "../pick.ts";
 import { drawClockBack } from "../storm/climate.ts";
 import { drawStep } from "../storm/moments.ts";
 import { drawSpread } from "../storm/scale.ts";
 import type { Cast } from "./cast.ts";
+import { MS, SECOND } from "../../text/units.ts";
 
 export type Fields = Readonly<Record<string, Plain>>;
 

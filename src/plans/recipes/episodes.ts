@@ -6,7 +6,7 @@ import { countMinority } from "../../sim/faults/targets.ts";
 import { Rng, type RngStream } from "../../sim/kernel/rng.ts";
 import { canEndLoad } from "../../survey/load-end.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatMs, MS, SECOND, type Draw, type Drawn, type Played, type Subject } from "../draw.ts";
+import { formatMs, type Draw, type Drawn, type Played, type Subject } from "../draw.ts";
 import { FaultList, type FaultRef } from "../fault-list.ts";
 import { buildDeck, cycle, pick, shuffle } from "../pick.ts";
 import { addClimate } from "../storm/climate.ts";
@@ -18,6 +18,7 @@ import { CORRUPTION_RECIPES, DISK_RECIPES } from "./disks.ts";
 import { Episode, type EpisodeOptions, type Recipe } from "./episode.ts";
 import { LOG_RECIPES } from "./logs.ts";
 import { OPERATION_RECIPES } from "./operations.ts";
+import { MS, SECOND } from "../../text/units.ts";
 
 export const CLUSTER_RECIPES: readonly Recipe[] = [
   ...CORRUPTION_RECIPES,

@@ -1,9 +1,10 @@
 // Recipes against a replicated log. Each follows a published bug, which random faults seldom reach.
 import { hasGenerator } from "../../lab/scenario/timeline.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatMs, listLinks, MS, SECOND } from "../draw.ts";
+import { formatMs, listLinks } from "../draw.ts";
 import type { Cast } from "./cast.ts";
 import type { Episode, Recipe } from "./episode.ts";
+import { MS, SECOND } from "../../text/units.ts";
 
 /** Time for a follower to answer the messages that were held from it. */
 const ANSWER: Micros = 50 * MS;
@@ -14,7 +15,7 @@ const COMPACTION_RARITY = 5;
 /** A longer wait for a snapshot costs more than it finds. */
 const COMPACTION_MAX: Micros = 10 * SECOND;
 
-export const isSubject = ({ cluster }: Cast): boolean => cluster.standing === "subject";
+export const isSubject = ({ cluster }: Cast): boolean => cluster.role === "under-test";
 const hasQuorum = (cast: Cast): boolean => isSubject(cast) && cast.peers.length > 2;
 const canBurst = (cast: Cast): boolean => hasQuorum(cast) && cast.scenario.workload.some(hasGenerator);
 

@@ -4,11 +4,12 @@ import type { Plain } from "../../data/plain.ts";
 import type { NodeGroup, Resolved } from "../../lab/scenario/nodes.ts";
 import { listOperations } from "../../lab/scenario/operator-schema.ts";
 import { fillNode } from "../../lab/stack/operator/node-words.ts";
-import { formatMs, listLinks, MS, SECOND } from "../draw.ts";
+import { formatMs, listLinks } from "../draw.ts";
 import type { FaultRef } from "../fault-list.ts";
 import { shuffle } from "../pick.ts";
 import type { Cast } from "./cast.ts";
 import type { Episode, Fields, Recipe, Way } from "./episode.ts";
+import { MS, SECOND } from "../../text/units.ts";
 
 const DOWN = "200ms";
 const CUTS: readonly Way[] = ["cut", "cut", "link", "mute"];

@@ -5,10 +5,11 @@ import type { Draft } from "../../lab/pack/incident.ts";
 import type { RngStream } from "../../sim/kernel/rng.ts";
 import type { MarkedPoint, Scale } from "../../survey/survey.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatMs, listLinks, SECOND, type Draw } from "../draw.ts";
+import { formatMs, listLinks, type Draw } from "../draw.ts";
 import type { FaultRef } from "../fault-list.ts";
 import { pick } from "../pick.ts";
 import { drawSpread } from "./scale.ts";
+import { SECOND } from "../../text/units.ts";
 
 /** Shares of the pace. Clients time out after a few seconds whatever the pace, so they count from `PACE_MAX` at most. */
 const SHARES = { jitter: [0, 0.03, 0.15, 0.5], sync: [0, 0.02, 0.08] };

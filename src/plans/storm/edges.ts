@@ -3,10 +3,10 @@ import { lasting, type Draft } from "../../lab/pack/incident.ts";
 import { endsWithWorkloads, HEALING_MAX } from "../../lab/scenario/timeline.ts";
 import { countMinority } from "../../sim/faults/targets.ts";
 import { findStores } from "../../model/storage.ts";
-import { formatDuration } from "../../text/units.ts";
+import { formatDuration, MS } from "../../text/units.ts";
 import type { Micros } from "../../trace/record.ts";
 import { countVoters } from "../budget.ts";
-import { formatMs, MS, type Draw } from "../draw.ts";
+import { formatMs, type Draw } from "../draw.ts";
 import { pick, shuffle } from "../pick.ts";
 import { drawSpread } from "./scale.ts";
 
@@ -18,7 +18,7 @@ const AT_BOOT = { since: "start", at: "1ms" };
 /** @returns the time by which the rest of the storm begins later. */
 export function addOpening(draw: Draw, pace: Micros): Micros {
   const { permit, survey, rng, list, to } = draw;
-  const peers = survey?.cluster?.standing === "subject" ? survey.cluster.peers : [];
+  const peers = survey?.cluster?.role === "under-test" ? survey.cluster.peers : [];
   const random = rng.open("storm/opening");
   const permitted = shuffle(
     random,

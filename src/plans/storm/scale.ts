@@ -2,7 +2,7 @@
 import type { RngStream } from "../../sim/kernel/rng.ts";
 import type { Scale } from "../../survey/survey.ts";
 import type { Micros } from "../../trace/record.ts";
-import { MS, SECOND } from "../draw.ts";
+import { MS, SECOND } from "../../text/units.ts";
 
 /** For Faultline's own programs, whose elections and leases take between these times. */
 export const BUILT_IN_SCALE: Scale = { quickest: 500 * MS, slowest: 4 * SECOND };

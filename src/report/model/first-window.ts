@@ -1,11 +1,9 @@
-import { parseDuration } from "../../text/units.ts";
+import { parseDuration, SECOND } from "../../text/units.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { MessageFold } from "./fold-messages.ts";
 import type { WriteSpan } from "../../lab/pack/write-spans.ts";
 import { writeGaps, writeOverlaps } from "../../lab/pack/write-spans.ts";
-
-const SECOND = 1_000_000;
 
 /** Heartbeats in an election timeout, when only the heartbeats are known. */
 const BEATS = 6;

@@ -9,12 +9,12 @@ import {
   type VariableChange,
   type VariableLog,
 } from "../../trace/variables.ts";
+import { SECOND } from "../../text/units.ts";
 
 const LANES_MAX = 5;
 const SCORE_MIN = 3;
 /** A lane with more values, or with more than a change a second, is a blur. */
 const VALUES_MAX = 24;
-const SECOND: Micros = 1_000_000;
 /** A value that lasts this long can be read, and a change this soon after a fault belongs to it. */
 const LASTING: Micros = 300_000;
 const AFTERMATH: Micros = 2_000_000;

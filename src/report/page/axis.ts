@@ -1,3 +1,5 @@
+import { MINUTE, SECOND } from "../../text/units.ts";
+
 /** The width of a picture of the whole run, and the room left and right of its plot; px. */
 export interface RunFrame {
   readonly width: number;
@@ -7,8 +9,6 @@ export interface RunFrame {
 
 export const OVERVIEW: RunFrame = { width: 1304, gutter: 128, right: 4 };
 
-const SECOND = 1_000_000;
-const MINUTE = 60 * SECOND;
 /** The steps beyond 100 s follow the clock. */
 const LONG_STEPS = [2, 5, 10, 15, 30, 60, 120, 180, 360, 720].map((minutes) => minutes * MINUTE);
 const DAY = 1_440 * MINUTE;
@@ -16,12 +16,12 @@ const DAY = 1_440 * MINUTE;
 /** Distance between ticks: the smallest round time that leaves at most `count` of them. */
 export function tickStep(span: number, count: number): number {
   const least = span / count;
-  if (least <= 100 * SECOND) return roundUp(least);
-  return LONG_STEPS.find((step) => step >= least) ?? DAY * roundUp(least / DAY);
+  if (least <= 100 * SECOND) return roundUpToTickStep(least);
+  return LONG_STEPS.find((step) => step >= least) ?? DAY * roundUpToTickStep(least / DAY);
 }
 
 /** To 1, 2 or 5 times a power of ten. */
-function roundUp(value: number): number {
+function roundUpToTickStep(value: number): number {
   for (let base = 1; ; base *= 10) {
     for (const factor of [1, 2, 5]) if (base * factor >= value) return base * factor;
   }

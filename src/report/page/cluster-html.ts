@@ -30,7 +30,7 @@ export const CLUSTER_STYLE = `${CLUSTER_SVG_STYLE}${CYCLE_STYLE}
 @media (max-width:1000px){#picture>.broad{display:none}#picture>.narrow{display:block}}
 @media (max-width:560px){#picture>.narrow{display:none}#picture>.small{display:block}}`;
 
-/** @param anomaly  Of the explained violation. Its cycle is the picture, beside which the lanes only show faults. */
+/** If the content has an `anomaly`, the page draws its cycle, and the lanes show only faults. */
 export function clusterTopHtml(
   model: ReportModel,
   { checker, headline, steps, context, code, remedy, beliefs }: RunAccount,

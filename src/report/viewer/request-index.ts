@@ -1,4 +1,3 @@
-import { escapeRegExp } from "./search-query.ts";
 import { firstAfter } from "../model/state-at.ts";
 import type { Column } from "../packed/columns.ts";
 import type { RequestTable } from "../requests/request-table.ts";
@@ -57,7 +56,7 @@ export class RequestIndex {
 
   #compile(word: string): (first: number, end: number) => boolean {
     const isWanted = word.length === 1 || !word.startsWith("-");
-    const pattern = new RegExp(escapeRegExp(word.slice(Number(!isWanted))), "i");
+    const pattern = new RegExp(RegExp.escape(word.slice(Number(!isWanted))), "i");
     const { text, answer, node, place } = this.table.spans;
     // For each text: 0 not tested, 1 matches, 2 does not.
     const known = new Uint8Array(this.#texts.length);

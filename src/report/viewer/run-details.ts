@@ -4,6 +4,7 @@ import { splitEnvelope } from "../model/envelope.ts";
 import type { EventDetails, SourceExcerpt } from "../model/event-details.ts";
 import { placeOfRecord } from "./message-index.ts";
 import { RESERVED_FIELDS, type BodyFields } from "./search-words.ts";
+import { isRecord } from "../../data/plain.ts";
 
 const FIELDS_MAX = 10;
 const VALUE_LENGTH_MAX = 120;
@@ -37,11 +38,9 @@ export function listLeaves(value: unknown, name = ""): Leaf[] {
 
 /** What the list shows of a body: its first fields, without its envelope and its empty fields. */
 export function listShownFields(body: Body): [name: string, text: string][] {
-  const isObject = (value: unknown): value is Body =>
-    typeof value === "object" && value !== null && !Array.isArray(value);
   const filled = Object.entries(splitEnvelope(body).payload).filter(([, value]) => value !== "" && value !== null);
   const only = filled.length === 1 ? filled[0]?.[1] : body["json"];
-  const fields = isObject(only) ? Object.entries(only) : filled;
+  const fields = isRecord(only) ? Object.entries(only) : filled;
   return fields.slice(0, FIELDS_MAX).map(([name, value]) => [name, shorten(JSON.stringify(value), VALUE_LENGTH_MAX)]);
 }
 

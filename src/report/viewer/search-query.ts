@@ -108,8 +108,3 @@ export function wrong({ text, place }: QueryWord, expected: string): QueryProble
 function isRelation(text: string | undefined): boolean {
   return text === "preceded" || text === "followed";
 }
-
-/** The source of a pattern that matches this text. The viewer takes no package for it, since each page would have to carry its licence. */
-export function escapeRegExp(text: string): string {
-  return text.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
-}

@@ -5,7 +5,7 @@ import { parseTime } from "../../text/units.ts";
 import { listWords } from "../../text/words.ts";
 import { describeFate, describeOddity, nameType, ODDITIES } from "./event-text.ts";
 import { EVENT_KINDS, type RunEvent, type RunEvents } from "./run-events.ts";
-import { escapeRegExp, wrong, type QueryPart, type QueryProblem, type QueryWord } from "./search-query.ts";
+import { wrong, type QueryPart, type QueryProblem, type QueryWord } from "./search-query.ts";
 
 /** Names in a message about one that is not known. */
 const NAMES_SHOWN = 8;
@@ -165,7 +165,12 @@ function wordTerm({ model, bodies }: SearchedRun, word: string): Term {
 function typeTerm({ messages, messageTypes }: ReportModel, word: QueryWord, value: string): Term | QueryProblem {
   if (value === "") return wrong(word, "expected a message type, as in type:vote");
   const types = messageTypes.map(({ name }) => nameType(name).toLowerCase().split(" ", 1).join(""));
-  const pattern = new RegExp(`(?:^|\\.)${value.split(/\*+/).map(escapeRegExp).join(".*")}$`);
+  const pattern = new RegExp(
+    `(?:^|\\.)${value
+      .split(/\*+/)
+      .map((text) => RegExp.escape(text))
+      .join(".*")}$`,
+  );
   const isType = types.map((type) => pattern.test(type));
   if (isType.includes(true))
     return { message: (row) => isType[messages.type[row] as number] === true, event: () => false };
@@ -228,7 +233,7 @@ function isAt(from: Column, to: Column, lane: number): (row: number) => boolean 
  * colon.
  */
 function formatTerm(run: SearchedRun, field: string, value: string): Term {
-  const pattern = new RegExp(`\\b${escapeRegExp(field)}[ =]${escapeRegExp(value)}(?![\\w-]|\\.\\w)`);
+  const pattern = new RegExp(`\\b${RegExp.escape(field)}[ =]${RegExp.escape(value)}(?![\\w-]|\\.\\w)`);
   const plain = wordTerm(run, `${field}:${value}`);
   const body = bodyTerm(run, field, value);
   const isCallOf = (what: string): boolean =>

@@ -4,7 +4,7 @@ import { listWords } from "../../text/words.ts";
 import { firstAfter } from "../model/state-at.ts";
 import { RowList } from "./message-index.ts";
 import { hasOwnRecord, type RunEvent } from "./run-events.ts";
-import { escapeRegExp, parseQuery, type Relation } from "./search-query.ts";
+import { parseQuery, type Relation } from "./search-query.ts";
 import { filterOf, readContent, type FieldTerm, type Filter, type SearchedRun } from "./search-words.ts";
 
 const VALUES_SHOWN = 8;
@@ -150,7 +150,7 @@ function findValue(
   { events }: SearchedRun,
   { field, isIn, value }: FieldTerm,
 ): { isThere: boolean; values: readonly string[] } {
-  const pattern = new RegExp(`\\b${escapeRegExp(field)}[ =]([^\\s,;]+)`);
+  const pattern = new RegExp(`\\b${RegExp.escape(field)}[ =]([^\\s,;]+)`);
   const values = new Set<string>();
   for (const place of events.entries.keys()) {
     const event = events.ofKey(~place);

@@ -3,11 +3,9 @@ import { findFreeId, type FaultSpec } from "../../sim/faults/registry.ts";
 import type { AtCall } from "../../sim/faults/trigger.ts";
 import type { Plain } from "../../data/plain.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration } from "../../text/units.ts";
+import { formatDuration, MS } from "../../text/units.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 import type { FaultInput, Scenario } from "../../lab/scenario/model.ts";
-
-const MS: Micros = 1_000;
 
 export type NamedFault = FaultInput & { readonly id: string };
 

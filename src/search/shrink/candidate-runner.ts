@@ -120,7 +120,7 @@ export class CandidateRunner {
     if (workload.some(hasGenerator) || explore?.tail !== undefined) return true;
     // Outside a search, only a storm has several generated faults.
     if (searched === undefined) return faults.filter(({ optional }) => optional).length > 1;
-    return searched.survey.cluster?.standing === "subject";
+    return searched.survey.cluster?.role === "under-test";
   }
 
   /** @param judged  A run with the failure. */
@@ -253,7 +253,7 @@ export function listLateFaults({ faults }: RunResult, time: number): string[] {
 /** Scenarios of a service that may fail in the same way without any fault. */
 function listMilder({ scenario }: LoadedScenario, searched: SearchedScenario): ScenarioInput[] {
   const { faults, explore } = searched.template.scenario;
-  if (searched.survey.cluster?.operations === "history" && searched.survey.cluster.standing === "subject") return [];
+  if (searched.survey.cluster?.operations === "history" && searched.survey.cluster.role === "under-test") return [];
   if (scenario.faults.length <= faults.length || explore?.without.includes("collisions") === true) return [];
   return listCollisions(searched)
     .filter((colliding) => !isCrowd(colliding, searched.template))

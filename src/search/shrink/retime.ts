@@ -17,7 +17,7 @@ import type { FaultInput, ScenarioInput } from "../../lab/scenario/model.ts";
 import { isStartOrder } from "../../lab/scenario/start-order.ts";
 import { findFollowed } from "../../sim/faults/relations.ts";
 import { isAtCall, parseSign, readAtCall, type AtCall } from "../../sim/faults/trigger.ts";
-import { formatDuration, parseDuration } from "../../text/units.ts";
+import { formatDuration, MS, parseDuration, roundUp } from "../../text/units.ts";
 import type { Micros } from "../../trace/record.ts";
 import { HISTORY_MIN, withFaults } from "./candidates.ts";
 import { findLoadEnd, type Course } from "./course.ts";
@@ -50,7 +50,6 @@ export interface Retimed {
   readonly deadline: Micros | undefined;
 }
 
-const MS: Micros = 1_000;
 /** A call is counted when it begins, which is this much before a fault at its answer starts. */
 const CALL_LEAD: Micros = 50 * MS;
 /** With another timing, a failure may come later by a quarter of its time, within these bounds. */
@@ -217,8 +216,4 @@ function renameNodes(fault: FaultInput, rename: (name: string) => string): Fault
   };
   const { id, kind, at } = fault;
   return { ...(visit(fault) as object), id, kind, ...(isAtCall(at) && { at: renameEnds(at, rename) }) } as FaultInput;
-}
-
-function roundUp(time: Micros, unit: Micros): Micros {
-  return Math.ceil(time / unit) * unit;
 }

@@ -51,7 +51,10 @@ export class DrawnRuns implements SearchStrategy {
   }
 
   /** The scenario that a seed runs first. */
-  async draw(seed: string, { isVaried = true, branch }: Partial<Turn> & Pick<Draw, "branch"> = {}): Promise<DrawnRun> {
+  async draw(
+    seed: string,
+    { mayChangeLoad = true, branch }: Partial<Turn> & Pick<Draw, "branch"> = {},
+  ): Promise<DrawnRun> {
     const { template, survey: faultless } = this.searched;
     if (seed === SURVEY_SEED) return { loaded: withoutPlan(drawVariations(template, seed)), family: "no-faults" };
     const turn = dealSeed(this.subject, seed);
@@ -62,26 +65,26 @@ export class DrawnRuns implements SearchStrategy {
       needsScale && hasProjectNodes(template.scenario) ? await measureScale(template, faultless) : faultless;
     let base = drawVariations(template, seed);
     if (needsScale) base = withStaggeredBoots(base, seed);
-    if (needsScale && isVaried && cluster !== undefined) {
+    if (needsScale && mayChangeLoad && cluster !== undefined) {
       const isPlain = turn.generator === DENSE || turn.turn < listHands(this.subject).opening;
       const world = drawWorld(base, cluster, isPlain ? undefined : new Rng(seed).open("search/world"));
       base = recheck(base, withPromises(base, cluster, world));
     }
-    return drawRun(this.subject, turn, { seed, branch, base, survey, isVaried });
+    return drawRun(this.subject, turn, { seed, branch, base, survey, mayChangeLoad });
   }
 
-  async run(options: TrialOptions, { isVaried }: Turn): Promise<Attempt> {
+  async run(options: TrialOptions, { mayChangeLoad }: Turn): Promise<Attempt> {
     const { seed } = options;
     const { template, survey } = this.searched;
-    const drawn = await this.draw(seed, { isVaried });
+    const drawn = await this.draw(seed, { mayChangeLoad });
     const { trial, reached, isRuleWaiting } = await this.#play(drawn, options);
     const { result } = trial;
     if (seed !== SURVEY_SEED && dealSeed(this.subject, seed).generator === DENSE) {
-      const branched = await this.#branch(options, { reached, isVaried, hasPassed: result.exitCode === 0 });
+      const branched = await this.#branch(options, { reached, mayChangeLoad, hasPassed: result.exitCode === 0 });
       if (branched !== undefined) return branched;
     }
     if (
-      !isVaried ||
+      !mayChangeLoad ||
       survey.isHealingFixed ||
       drawn.loaded.scenario.explore?.tail !== undefined ||
       trial.family === "no-faults"
@@ -146,22 +149,26 @@ export class DrawnRuns implements SearchStrategy {
    */
   async #branch(
     options: TrialOptions,
-    { reached, isVaried, hasPassed }: { reached: Reached; isVaried: boolean; hasPassed: boolean },
+    { reached, mayChangeLoad, hasPassed }: { reached: Reached; mayChangeLoad: boolean; hasPassed: boolean },
   ): Promise<Trial | undefined> {
     const { seed, signal } = options;
     const last = this.#last;
-    if (isVaried) this.#last = { seed, reached };
+    if (mayChangeLoad) this.#last = { seed, reached };
     if (!hasPassed || reached.size === 0 || signal?.aborted === true) return undefined;
     const { prefix, number } = parseSeed(seed);
     const earlierSeeds = Array.from({ length: Math.min(number - 1, 40) }, (_, i) => `${prefix}${number - 1 - i}`);
     const earlier = earlierSeeds.find((one) => dealSeed(this.subject, one).generator === DENSE);
     const replay = async (other: string): Promise<Reached> =>
-      (await this.#play(await this.draw(other, { isVaried }), { seed: other, ...(signal && { signal }) })).reached;
+      (await this.#play(await this.draw(other, { mayChangeLoad }), { seed: other, ...(signal && { signal }) })).reached;
     const before =
-      earlier === undefined ? new Map() : earlier === last?.seed && isVaried ? last.reached : await replay(earlier);
+      earlier === undefined
+        ? new Map()
+        : earlier === last?.seed && mayChangeLoad
+          ? last.reached
+          : await replay(earlier);
     const at = Math.max(...[...reached].flatMap(([name, time]) => (before.has(name) ? [] : time)));
     for (let number = 1; at > 0 && number <= BRANCHES; number++) {
-      const { trial } = await this.#play(await this.draw(seed, { isVaried, branch: { at, number } }), options);
+      const { trial } = await this.#play(await this.draw(seed, { mayChangeLoad, branch: { at, number } }), options);
       if (trial.result.exitCode !== 0 || options.signal?.aborted === true) return trial;
     }
     return undefined;

@@ -8,7 +8,7 @@ import type { Survey } from "../../survey/survey.ts";
 import type { Micros } from "../../trace/record.ts";
 import type { RunResult } from "../../results/result.ts";
 import { formatDuration } from "../../text/units.ts";
-import { roundUp } from "../../plans/outlast.ts";
+import { roundUpReadably } from "../../plans/outlast.ts";
 
 /** Time by which clients go on in the second try of a run that its faults left undecided: more than their usual timeouts. */
 const AFTER_DOUBT: Micros = 30_000_000;
@@ -28,7 +28,7 @@ export function isMissedAfterLoad(scenario: Scenario, { verdicts, faults }: RunR
 /** A fault may outlast the usual addition, TCP may then wait for as long again, and only then do the time limits of rules begin. */
 export function findOvertime(scenario: Scenario, { faults }: RunResult, { window: [from] }: Survey): Micros {
   const disturbed = Math.max(0, ...faults.map(({ stoppedAt }) => stoppedAt - from));
-  return Math.max(AFTER_DOUBT, roundUp(2 * disturbed)) + findLongestLimit(scenario);
+  return Math.max(AFTER_DOUBT, roundUpReadably(2 * disturbed)) + findLongestLimit(scenario);
 }
 
 /** The same scenario with a longer load and a later end. A script keeps its own times. */

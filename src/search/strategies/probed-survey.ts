@@ -12,7 +12,7 @@ export async function probeSurvey(loaded: LoadedScenario, faultless: Survey): Pr
   const known = adopted.get(faultless);
   if (known !== undefined) return known;
   const survey = await measureModel(loaded, faultless);
-  const hasStorms = survey.cluster?.standing === "subject" || loaded.scenario.plan !== undefined;
+  const hasStorms = survey.cluster?.role === "under-test" || loaded.scenario.plan !== undefined;
   return hasStorms && hasProjectNodes(loaded.scenario) ? measureScale(loaded, survey) : survey;
 }
 
@@ -23,6 +23,6 @@ export function adoptProbes(faultless: Survey, probed: Survey): void {
 
 /** The facts that the probes have shown. Only a cluster's storage decides which faults it gets. */
 export function describeProbed({ scenario }: LoadedScenario, survey: Survey): FactLine[] {
-  const isCluster = survey.cluster !== undefined && survey.cluster.standing !== "part";
+  const isCluster = survey.cluster !== undefined && survey.cluster.role !== "part";
   return describeFacts(scenario, { ...survey, storage: isCluster ? survey.storage : undefined });
 }

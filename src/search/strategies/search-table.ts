@@ -53,7 +53,7 @@ export function createSearch({ loaded, survey, budget, list, lengths }: Search):
       const key = `${count.metric} ${count.work ?? ""}`;
       if (proven.get(key)?.hasLateUnit !== true) proven.set(key, count);
     }
-    const isClusterFailure = survey.cluster?.standing === "subject" && trial.result.outcome === "violated";
+    const isClusterFailure = survey.cluster?.role === "under-test" && trial.result.outcome === "violated";
     return isClusterFailure ? { ...trial, isOfCluster: true } : trial;
   };
   return { run, listRuns: (seed) => incidents.listRuns(seed) };

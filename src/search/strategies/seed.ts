@@ -16,7 +16,7 @@ export interface SearchStrategy<Run extends Trial = Trial> {
 
 export interface Turn {
   /** False for a run with the clients and the end of the scenario as it is written. */
-  readonly isVaried: boolean;
+  readonly mayChangeLoad: boolean;
 }
 
 /** The first run of a seed. */
@@ -27,7 +27,7 @@ export type Attempt<Run extends Trial = Trial> = Run & {
 
 export async function trySeed<Run extends Trial>(strategy: SearchStrategy<Run>, options: TrialOptions): Promise<Run> {
   // Safety: the strategy draws a load and faults, and the rules watch the run.
-  const attempt = await strategy.run(options, { isVaried: true });
+  const attempt = await strategy.run(options, { mayChangeLoad: true });
 
   // Liveness: the faults may have taken all the time that the clients had, or the system may be stuck. More time shows which.
   const isOver = options.signal?.aborted === true;
@@ -39,7 +39,7 @@ export async function trySeed<Run extends Trial>(strategy: SearchStrategy<Run>, 
   const failed = { written: trial.written(), result: trial.result };
   if ((await blameClients(failed, searched, { signal: options.signal })) === undefined) return trial;
   return {
-    ...(await strategy.run(options, { isVaried: false })),
+    ...(await strategy.run(options, { mayChangeLoad: false })),
     droppedVariation: quoteFailure(trial.result),
   };
 }

@@ -47,7 +47,7 @@ export async function createStrategy(loaded: LoadedScenario, options: StrategyOp
 async function listFacts(loaded: LoadedScenario): Promise<FactLine[]> {
   if (drawsNoFaults(loaded) || !hasProjectNodes(loaded.scenario)) return [];
   const { survey } = await surveyScenario(loaded);
-  if (survey.cluster?.standing !== "subject") return [];
+  if (survey.cluster?.role !== "under-test") return [];
   const { describeProbed } = await import("./probed-survey.ts");
   const { measureModel } = await import("../../runner/faults/failover.ts");
   return describeProbed(loaded, await measureModel(loaded, survey));

@@ -61,7 +61,7 @@ function add(a: Distribution, b: Distribution): Distribution {
   let bits = Math.min(a.bits ?? Infinity, b.bits ?? Infinity);
   const scale = a.unit === "us" ? 1_000 : 1;
   const round = (samples: readonly Sample[]): Sample[] =>
-    samples.map((sample) => ({ ...sample, value: roundUp(sample.value / scale, bits) * scale }));
+    samples.map((sample) => ({ ...sample, value: roundUpToBits(sample.value / scale, bits) * scale }));
   let samples = join([a, b].flatMap((part) => ((part.bits ?? Infinity) > bits ? round(part.samples) : part.samples)));
   while (samples.length > SAMPLES_MAX && bits > BITS_MIN) {
     bits = Math.min(bits - 1, BITS_MAX);
@@ -72,7 +72,7 @@ function add(a: Distribution, b: Distribution): Distribution {
 }
 
 /** Multiplying by two is exact, so every machine gets the same result. */
-function roundUp(value: number, bits: number): number {
+function roundUpToBits(value: number, bits: number): number {
   if (value === 0) return 0;
   let step = 1;
   while (value / step >= 1 << bits) step *= 2;

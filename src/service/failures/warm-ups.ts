@@ -15,7 +15,7 @@ import { faultLog, findCalmEnd, type StartedFault } from "../../lab/checkers/fau
 /** The time from the start of a process until it is ready, or ends again. */
 export interface WarmUp {
   readonly node: string;
-  /** Those that caused its restart. */
+  /** The faults that caused the restart. */
   readonly faults: readonly StartedFault[];
   readonly from: Micros;
   /** `Infinity` while it is unknown. */

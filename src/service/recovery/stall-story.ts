@@ -12,7 +12,7 @@ import { type Remedy, type Silence } from "./probes.ts";
 import type { Suspicion } from "./suspicion.ts";
 import {
   adviseOnBound,
-  capitalize,
+  startSentence,
   createWorkStep,
   describeExemption,
   describeLateRemedy,
@@ -82,13 +82,13 @@ export function describeStall(
     ...(end.type === "provisional" && { isProvisional: true }),
     ...(last === undefined && { isSilenced: true }),
   };
-  const text = sentence(capitalize(message));
+  const text = sentence(startSentence(message));
   return {
     record: -1,
     time: endTime,
     since: success?.time ?? 0,
     nodes: [service],
-    headline: capitalize(
+    headline: startSentence(
       `${subject} ${backAt < Infinity ? "came back too late" : `never succeeded${last ? " again" : ""}`}`,
     ),
     message,

@@ -56,7 +56,7 @@ export function listSome(names: readonly string[]): string {
 }
 
 /** For the start of a sentence. The names of calls stay as they are. */
-export function capitalize(text: string): string {
+export function startSentence(text: string): string {
   return text.replace(/^messages /, "Messages ");
 }
 

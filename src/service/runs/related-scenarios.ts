@@ -56,7 +56,7 @@ export function createBaselineInput({ input, scenario }: LoadedScenario): Scenar
     const until = scenario.explore?.baseline ?? spec.until;
     return {
       ...omit(written, ["revision", "probes", "audit", "laterSteps", settling?.key ?? ""]),
-      ...(until !== undefined && { until: roundUp(until) }),
+      ...(until !== undefined && { until: chooseBaselineLength(until) }),
     };
   });
   return {
@@ -67,7 +67,7 @@ export function createBaselineInput({ input, scenario }: LoadedScenario): Scenar
     faults: listStartOrder(input),
     ...(workload && { workload }),
     ...(input.script && { script: keepRequests(input.script) }),
-    ...(input.duration !== undefined && { duration: roundUp(findBaselineEnd(scenario)) }),
+    ...(input.duration !== undefined && { duration: chooseBaselineLength(findBaselineEnd(scenario)) }),
   };
 }
 
@@ -78,7 +78,7 @@ function keepRequests(script: readonly WrittenStep[]): WrittenStep[] {
     aborts === undefined ? step : { ...step, aborts: kept.indexOf(script[aborts] as WrittenStep) },
   );
   const end = script.reduce((latest, { at }) => Math.max(latest, parseDuration(at) ?? 0), 0);
-  return [...steps, { at: roundUp(end), text: "The script ends." }];
+  return [...steps, { at: chooseBaselineLength(end), text: "The script ends." }];
 }
 
 /** The clients of a baseline go on for longer, and its final checks must still begin before its end. */
@@ -86,7 +86,7 @@ function findBaselineEnd(scenario: Scenario): Micros {
   const { baseline } = scenario.explore ?? {};
   if (baseline !== undefined) return Math.max(baseline, ...scenario.finally.map(({ wait }) => UNTIL + wait + 1));
   if (scenario.finally.length === 0) return scenario.duration;
-  const loadEnd = parseDuration(roundUp(workloadsEnd(scenario))) as Micros;
+  const loadEnd = parseDuration(chooseBaselineLength(workloadsEnd(scenario))) as Micros;
   const hasLongerLoad = scenario.workload.some(({ run, until }) => run === undefined && until !== undefined);
   const starts = hasLongerLoad ? scenario.finally.map(({ wait }) => loadEnd + wait + 1) : [];
   return Math.max(scenario.duration, ...starts);
@@ -142,7 +142,7 @@ export function createStaggeredInput(loaded: LoadedScenario, period: Micros): Sc
 }
 
 /** 8 s, 16 s, 32 s and so on. */
-function roundUp(time: Micros): string {
+function chooseBaselineLength(time: Micros): string {
   let rounded = BASELINE_MIN;
   while (rounded < time) rounded *= 2;
   return formatDuration(rounded);

@@ -5,7 +5,7 @@ import type { SimNode } from "../process/sim-node.ts";
 import { parseReference } from "./relations.ts";
 import type { StateEntry } from "../../trace/state-table.ts";
 
-/** Name of a node: the ports' brand, which this room does not import. */
+/** The same type as `NodeId` in `ports`. */
 export type NodeId = SimNode["id"];
 /** A node's name, or a role that is resolved when the fault starts. */
 export type Target = string;

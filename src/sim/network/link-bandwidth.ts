@@ -1,11 +1,11 @@
 import type { Message } from "../../ports/transport.ts";
 import type { Micros } from "../../trace/record.ts";
+import { SECOND } from "../../text/units.ts";
 
 /** Length and checksum of a frame. */
 const HEAD_BYTES = 8;
 /** IPv4 and TCP headers, without options; UDP is charged the same. */
 const PACKET_HEAD_BYTES = 40;
-const SECOND = 1_000_000;
 
 /** Bandwidth limit of a link: messages are transmitted one after the other. */
 export class LinkBandwidth {

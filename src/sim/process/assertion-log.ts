@@ -20,13 +20,13 @@ import type { TraceWriter } from "../../trace/trace-writer.ts";
 import { outsideNodes } from "../node/patches/sandbox.ts";
 import type { BusyTime } from "./busy-time.ts";
 import { Reports } from "./reports.ts";
+import { SECOND } from "../../text/units.ts";
 
 /** Messages may have words in them that are data. Beyond this number, those of one line are one site, until they break. */
 const SITES_OF_LINE_MAX = 5_000;
 const MESSAGES_MAX = 20_000;
 /** More messages of one `sometimes` that differ in their numbers have ids in them, and are no list of cases. */
 const CASES_MAX = 32;
-const SECOND: Micros = 1_000_000;
 const SHOWN = { breakLength: Infinity, compact: true, maxStringLength: 80, maxArrayLength: 8, depth: 2 } as const;
 
 /** `assert` stands for a failure of `node:assert` or `console.assert`. */

@@ -19,7 +19,7 @@ import { OPEN_SPAN } from "./watcher-span.ts";
 /** The incidents of a search are judged like its other runs. */
 function hasData({ template: { scenario }, survey: { cluster } }: SearchedScenario): boolean {
   if (scenario.incidents === undefined) return scenario.promises !== undefined;
-  return hasDataToJudge(scenario, cluster?.standing === "subject" ? cluster.peers : []);
+  return hasDataToJudge(scenario, cluster?.role === "under-test" ? cluster.peers : []);
 }
 
 export function isAudited(base: SearchedScenario): boolean {

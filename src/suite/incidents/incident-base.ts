@@ -14,7 +14,7 @@ import { findReason } from "../../examine/failure/failure.ts";
 import { measureModel } from "../../runner/faults/failover.ts";
 import { hasPassed } from "../../examine/without.ts";
 import type { SearchedScenario } from "../../plans/variations.ts";
-import { withFarewells } from "./farewells.ts";
+import { withShutdownCalls } from "./shutdown-calls.ts";
 
 type Workload = NonNullable<ScenarioInput["workload"]>[number];
 
@@ -59,7 +59,9 @@ export async function withIncidentSurvey(
   const own = findOwnForm(loaded);
   const isWanted = loaded.input.incidents !== undefined || survey.service?.hasFailed === false;
   const complete = (template: LoadedScenario, usual: Survey): Promise<Survey> | Survey =>
-    loaded.input.incidents === undefined || usual.service?.hasFailed !== false ? usual : withFarewells(template, usual);
+    loaded.input.incidents === undefined || usual.service?.hasFailed !== false
+      ? usual
+      : withShutdownCalls(template, usual);
   if (own === undefined) return complete(withoutWrittenFaults(loaded), survey);
   if (!isWanted) return survey;
   const { survey: ownSurvey, result } = await surveyScenario(own);

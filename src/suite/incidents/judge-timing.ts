@@ -19,7 +19,7 @@ import { adviseOnIncident } from "./remedy.ts";
 import { describeOverlap } from "../../results/cost-words.ts";
 import { hasTwoLeaders, NO_SPLIT_BRAIN } from "../../results/damage.ts";
 import { isPromiseRule } from "../../results/promises.ts";
-import { keepFeltWork } from "./felt-work.ts";
+import { keepUserVisibleWork } from "./user-visible-work.ts";
 import { listTestedFaults } from "../../lab/scenario/start-order.ts";
 import { WORK_METRICS } from "../../results/work-counts.ts";
 import { blameClients, hasAnomaly } from "../../examine/without.ts";
@@ -73,7 +73,7 @@ export function judgeTiming(
       : Object.entries(whole).filter(([, own]) => own?.measuredBy);
   const all = isAlone ? whole : { ...(own ?? whole), ...Object.fromEntries([...ofUnits, ...ofComponents]) };
   const hidden = Object.entries(own ?? {}).filter(([metric]) => metric in INCIDENT_COUNTS);
-  const felt = keepFeltWork({ ...Object.fromEntries(hidden), ...all });
+  const felt = keepUserVisibleWork({ ...Object.fromEntries(hidden), ...all });
   const metrics = subject?.incident.ways === undefined ? dropMissedOverlap(felt, result) : keepCounts(felt);
   const { workCounts } = result;
   // Breaks of single calls follow each other, so their backlog may take any time to drain.

@@ -11,9 +11,8 @@ import { recheck } from "../../plans/generate-plan.ts";
 import { findTimeToConverge } from "../../plans/settling.ts";
 import { LoadEnd } from "../../lab/run/load-end.ts";
 import type { Micros } from "../../trace/record.ts";
-import { formatDuration } from "../../text/units.ts";
+import { formatDuration, SECOND } from "../../text/units.ts";
 
-const SECOND: Micros = 1_000_000;
 const UNREACHED = "20h";
 /** The time for one entry of `finally` itself. */
 const FINAL_CHECK_MAX: Micros = 30 * SECOND;

@@ -12,10 +12,10 @@ import { outageMeter, type OutageMeter } from "../../service/outages/meter.ts";
 import { spreadOverBars } from "../../trace/annotations.ts";
 import { findOutcome } from "../../explain/service/work-series.ts";
 import type { Call } from "../../trace/calls/call.ts";
+import { SECOND } from "../../text/units.ts";
 
 const BARS_MIN = 5;
 const BARS_MAX = 40;
-const SECOND: Micros = 1_000_000;
 const TICK: Micros = 100_000;
 /** The share of the chart that lies before the first fault. */
 const LEAD_SHARE = 1 / 6;

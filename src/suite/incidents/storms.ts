@@ -13,8 +13,7 @@ import type { Micros } from "../../trace/record.ts";
 import type { IncidentBase } from "./incident-base.ts";
 import type { Incident } from "./incident.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
-
-const SECOND: Micros = 1_000_000;
+import { SECOND } from "../../text/units.ts";
 
 export function createStormIncident({ survey }: IncidentBase): Incident {
   const { quickest, slowest } = survey.scale ?? BUILT_IN_SCALE;

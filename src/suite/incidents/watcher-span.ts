@@ -23,7 +23,7 @@ const SETTINGS = { probes: "probe", audit: "audit" } as const;
 export function withProbes(loaded: LoadedScenario, survey: Survey): LoadedScenario {
   const { input, scenario } = loaded;
   const { cluster } = survey;
-  if (cluster?.standing !== "subject" || cluster.peers.length < 2 || cluster.gateways.length > 0) return loaded;
+  if (cluster?.role !== "under-test" || cluster.peers.length < 2 || cluster.gateways.length > 0) return loaded;
   if (areShared(findLoad(survey.loads, cluster.peers)?.writers.value)) return loaded;
   return input.workload === undefined ? loaded : recheck(loaded, withProbers(scenario, input, OPEN_SPAN));
 }

@@ -1,5 +1,5 @@
 // Messages: what either side of a TCP connection sends unasked, as the decoders of packs read it. Unlike a call, a message has no answer.
-import type { Plain } from "../../data/plain.ts";
+import { isRecord, type Plain } from "../../data/plain.ts";
 
 export type Side = "client" | "server";
 
@@ -53,10 +53,6 @@ export function describeMessage(message: StreamMessage): string {
 }
 
 type Fields = Readonly<Record<string, Plain>>;
-
-function isRecord(body: Plain | undefined): body is Fields {
-  return typeof body === "object" && body !== null && !Array.isArray(body);
-}
 
 function omitName(body: Fields, name: string): object {
   const key = Object.keys(body).find((one) => body[one] === name);

@@ -36,7 +36,7 @@ it("the survey has a site for a call that comes every ten seconds", async () => 
       nodes: [{ name: leases, run: ./renewing.js }, { name: db, run: ./renewing.js, env: { RENEWS: 1 }, after: leases }]
       workload: [{ ${CLIENTS}, target: db }]`),
   );
-  expect(survey.cluster?.standing).toBe("subject");
+  expect(survey.cluster?.role).toBe("under-test");
   expect(survey.sites.map(({ name }) => name)).toContain("db -> leases POST /renew");
 });
 

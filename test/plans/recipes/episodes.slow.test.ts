@@ -74,7 +74,7 @@ describe("the survey", () => {
     ["messages", "MODE: hub", ""],
   ])("finds the leader by its %s", async (evidence, env, keys) => {
     const { cluster: found } = await surveyCluster(cluster(env, { keys, workload: "until: 8s" }));
-    expect(found).toMatchObject({ standing: "subject", peers: ["n1", "n2", "n3"], evidence, survivesCut: true });
+    expect(found).toMatchObject({ role: "under-test", peers: ["n1", "n2", "n3"], evidence, survivesCut: true });
   });
 
   it("measures how long the others take to replace the leader", async () => {
@@ -146,7 +146,7 @@ describe("the episodes of a search", () => {
       const seed = String(number);
       const { played: episodes = [] } = await search.draw(seed);
       if (episodes.every(({ name }) => played.has(name))) continue;
-      const { result, written, tactics = [] } = await search.run({ seed }, { isVaried: true });
+      const { result, written, tactics = [] } = await search.run({ seed }, { mayChangeLoad: true });
       for (const name of tactics) played.add(name);
       expect((await runScenario(written(), { seed })).result.digest, seed).toBe(result.digest);
     }

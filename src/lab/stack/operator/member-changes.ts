@@ -8,8 +8,8 @@ import type { Micros } from "../../../trace/record.ts";
 import type { Group } from "./group.ts";
 import { fillNode } from "./node-words.ts";
 import { CHANGE_TIMEOUT } from "../../../sim/faults/process/membership.ts";
+import { SECOND } from "../../../text/units.ts";
 
-const SECOND: Micros = 1_000_000;
 /** Time for one try of its command. The tools of etcd and Consul give up after 5 s by themselves. */
 const TRY_TIMEOUT: Micros = 10 * SECOND;
 const RETRY: Micros = SECOND / 2;

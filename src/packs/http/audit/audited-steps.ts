@@ -1,8 +1,8 @@
 // What the auditor knows about the steps of a workload before it sends them.
-import type { Plain } from "../../../data/plain.ts";
+import { isRecord, type Plain } from "../../../data/plain.ts";
 import type { AuditedStep, Scope } from "../../../history/promises/audit.ts";
 import { isPath } from "../content.ts";
-import { isObject, listPlaceholders } from "../values.ts";
+import { listPlaceholders } from "../values.ts";
 import { isReadStep } from "../workload/operations.ts";
 import { findStepsForKeys, listKeptNames } from "../workload/step-names.ts";
 import type { Step } from "../workload/steps.ts";
@@ -21,7 +21,7 @@ export function isLogin(step: Step, all: readonly Step[]): boolean {
 
 /** The parts of a request that select or carry data. The `id` of JSON-RPC only pairs it with its answer. */
 function listDataParts({ request, json = null, body = "", form = {}, multipart = {} }: Step): Plain {
-  const payload = isObject(json) && "jsonrpc" in json ? (json["params"] ?? null) : json;
+  const payload = isRecord(json) && "jsonrpc" in json ? (json["params"] ?? null) : json;
   return [request, payload, body, form, multipart];
 }
 

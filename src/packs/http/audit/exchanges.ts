@@ -1,13 +1,13 @@
 // Turns a request of a workload's steps, with its answer, into an exchange of the audit.
 import { toCanonicalText } from "../../../data/exact-json.ts";
-import { byCodeUnit, type Plain } from "../../../data/plain.ts";
+import { byCodeUnit, isRecord, type Plain } from "../../../data/plain.ts";
 import type { Leaves } from "../../../history/promises/audit.ts";
 import { readNumber } from "../../../history/promises/counters.ts";
 import { EXCHANGE_POINT, type ExchangeFields } from "../../../lab/checkers/history/audit-log.ts";
 import { crc32 } from "../../../ports/crc32.ts";
 import type { NodeEnv } from "../../../ports/node.ts";
 import type { Content } from "../content.ts";
-import { isList, isObject } from "../values.ts";
+import { isList } from "../values.ts";
 import { isReadStep } from "../workload/operations.ts";
 import { describeRequest } from "../workload/request.ts";
 import type { Exchange as Sent, StepRunner } from "../workload/step-runner.ts";
@@ -25,7 +25,7 @@ export type Origin = Pick<ExchangeFields, "step" | "round" | "key" | "phase" | "
 /** The error in an answer with the status 200, as JSON-RPC and GraphQL give it, without the values that it quotes. */
 export function findError(answer: Content | undefined): string | undefined {
   const { json = null, status = 0 } = answer ?? {};
-  const error = isObject(json) && status < 300 ? (json["error"] ?? json["errors"]) : undefined;
+  const error = isRecord(json) && status < 300 ? (json["error"] ?? json["errors"]) : undefined;
   const isError = Boolean(error) && !(isList(error) && error.length === 0);
   return isError ? JSON.stringify(error).replace(/[\w-]*\d[\w-]*/g, "*") : undefined;
 }
@@ -56,28 +56,28 @@ export function recordExchange({ observer }: NodeEnv, origin: Origin, sent: Sent
 
 function readLeaves({ json, text }: Content): Leaves {
   if (json !== undefined) return flatten(json);
-  return text === "" ? {} : { text: shorten(text) };
+  return text === "" ? {} : { text: truncateWithChecksum(text) };
 }
 
 /** A list may be a set, so it has its length, and the sorted values of each field of its entries. */
 function flatten(json: Plain): Leaves {
   const leaves = new Map<string, Leaves[string]>();
   const visit = (path: string, value: Plain): void => {
-    if (isObject(value)) for (const [name, part] of Object.entries(value)) visit(`${path}.${name}`, part);
+    if (isRecord(value)) for (const [name, part] of Object.entries(value)) visit(`${path}.${name}`, part);
     else if (isList(value)) {
       leaves.set(`${path}.length`, value.length);
       const entries = value.map(flatten);
       for (const field of new Set(entries.flatMap((entry) => Object.keys(entry)))) {
         const values = entries.map((entry) => toCanonicalText(entry[field] ?? null)).sort(byCodeUnit);
-        leaves.set(`${path}[]${field.slice("json".length)}`, shorten(`[${values.join()}]`));
+        leaves.set(`${path}[]${field.slice("json".length)}`, truncateWithChecksum(`[${values.join()}]`));
       }
-    } else leaves.set(path, typeof value === "string" ? shorten(value) : value);
+    } else leaves.set(path, typeof value === "string" ? truncateWithChecksum(value) : value);
   };
   visit("json", json);
   return Object.fromEntries(leaves);
 }
 
-function shorten(text: string): string {
+function truncateWithChecksum(text: string): string {
   return text.length <= TEXT_MAX ? text : `${text.slice(0, TEXT_MAX)}… #${crc32(text).toString(16)}`;
 }
 

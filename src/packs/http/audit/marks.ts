@@ -1,7 +1,7 @@
 // Finds the auditor's values in requests and answers.
-import type { Plain } from "../../../data/plain.ts";
+import { isRecord, type Plain } from "../../../data/plain.ts";
 import type { Content } from "../content.ts";
-import { isList, isObject } from "../values.ts";
+import { isList } from "../values.ts";
 
 /** The auditor's values of `{n}` begin here, beyond those of the clients and the probers. */
 export const FIRST_NUMBER = 7_000_000;
@@ -24,7 +24,7 @@ export function findShownMarks(text: string): string[] {
 function listLists({ json, text }: Pick<Content, "json" | "text">): (readonly Plain[])[] {
   const visit = (value: Plain): (readonly Plain[])[] => {
     if (isList(value)) return [value, ...value.flatMap(visit)];
-    return isObject(value) ? Object.values(value).flatMap(visit) : [];
+    return isRecord(value) ? Object.values(value).flatMap(visit) : [];
   };
   return json === undefined ? [text.split("\n").filter((line) => line !== "")] : visit(json);
 }
@@ -55,6 +55,6 @@ export function countRepeats(answer: Content): Record<string, number> {
 /** The marks of one entry, each once for each of its fields. Those of inner lists count there. */
 function listPlacedMarks(value: Plain, path: string): { readonly mark: string; readonly path: string }[] {
   if (isList(value)) return [];
-  if (isObject(value)) return Object.entries(value).flatMap(([name, part]) => listPlacedMarks(part, `${path}.${name}`));
+  if (isRecord(value)) return Object.entries(value).flatMap(([name, part]) => listPlacedMarks(part, `${path}.${name}`));
   return [...new Set(findShownMarks(String(value)))].map((mark) => ({ mark, path }));
 }

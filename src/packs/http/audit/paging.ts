@@ -1,8 +1,7 @@
 // Reads a paged list to its end, by the usual conventions. For a list that follows none, `history/promises/pages.ts` says so.
-import type { Plain } from "../../../data/plain.ts";
+import { isRecord, type Plain } from "../../../data/plain.ts";
 import type { Content } from "../content.ts";
 import { getHeader } from "../parser.ts";
-import { isObject } from "../values.ts";
 
 /** The parameters that set the size of a page, and what the auditor asks for instead. A server may give it fewer entries. */
 const SIZE = /([?&](?:limit|per_?page|page_?size|size|count|first|take|top|max_?results)=)\d+/i;
@@ -24,7 +23,7 @@ export function findNextPage(answer: Content, url: URL): string | undefined {
 }
 
 function followField(json: Plain, url: URL): URL | null | undefined {
-  if (!isObject(json)) return undefined;
+  if (!isRecord(json)) return undefined;
   for (const [name, value] of Object.entries(json)) {
     const match = NEXT_FIELD.exec(name);
     if (match === null || (typeof value !== "string" && typeof value !== "number") || value === "") continue;

@@ -1,9 +1,9 @@
 // Gives a round fixed values, so that each order of its requests sends the same bytes. Only names from answers remain.
 import type { ListStep, PinnedRound } from "../../../lab/pack/request-list.ts";
 import type { Random } from "../../../ports/random.ts";
-import type { Plain } from "../../../data/plain.ts";
+import { isRecord, type Plain } from "../../../data/plain.ts";
 import { isPath } from "../content.ts";
-import { createUuid, isList, isObject, ONLY_PLACEHOLDER, PLACEHOLDER, sortedEntries, toText } from "../values.ts";
+import { createUuid, isList, ONLY_PLACEHOLDER, PLACEHOLDER, sortedEntries, toText } from "../values.ts";
 import { createSharedRandom } from "../workload/collisions.ts";
 
 type Values = ReadonlyMap<string, Plain>;
@@ -15,7 +15,7 @@ export function pinRound(written: readonly ListStep[], given: Values = new Map()
   const pinStep = (index: number, round: number, client = 0): { readonly step: ListStep; readonly drawn: Values } => {
     const { keep = {}, as, ...sent } = written[index] as ListStep;
     // The read of a history may find nothing.
-    const mayBeAbsent = isObject(as) && "read" in as && sent["expect"] === undefined;
+    const mayBeAbsent = isRecord(as) && "read" in as && sent["expect"] === undefined;
     const step = mayBeAbsent ? { ...sent, expect: ["2xx", 404, 410] } : sent;
     const random = createSharedRandom(`step ${index}`);
     const uuid = createUuid(createSharedRandom(`step ${index} ${round} ${toText([...given.values()])}`));
@@ -55,7 +55,7 @@ function substitute(value: Plain, values: Values, random: Random | undefined): P
     return values.has(name) ? (values.get(name) ?? null) : substituteText(value, values);
   }
   if (isList(value)) return value.map((item) => substitute(item, values, random));
-  if (!isObject(value)) return value;
+  if (!isRecord(value)) return value;
   const entries = sortedEntries(value);
   const [key, list] = entries.length === 1 ? (entries[0] ?? []) : [];
   if (random !== undefined && isList(list)) {

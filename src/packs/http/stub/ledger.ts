@@ -1,13 +1,12 @@
 // The database of an outside API. It outlives the processes of its stub: an API that forgot its keys at a restart would
 // cause double effects by itself.
 import type { NodeEnv } from "../../../ports/node.ts";
-import type { Plain } from "../../../data/plain.ts";
+import { isRecord, type Plain } from "../../../data/plain.ts";
 import { Content } from "../content.ts";
 import type { Request, Response } from "../server-connection.ts";
 import { requireMachine } from "../wire.ts";
 import type { Match, StubConfig } from "./routes.ts";
 import { getHeader } from "../parser.ts";
-import { isObject } from "../values.ts";
 
 export interface Ledger {
   /** Number of requests by route. */
@@ -41,7 +40,7 @@ export class Received {
     const key = getHeader(head, "idempotency-key") ?? getHeader(head, "x-idempotency-key");
     const path = this.route.endsWith(` ${head.target}`) ? {} : { path: head.target };
     return {
-      content: { ...path, ...(isObject(body) ? body : { body }) },
+      content: { ...path, ...(isRecord(body) ? body : { body }) },
       idempotencyKey: key && `${head.target} ${key}`,
     };
   }

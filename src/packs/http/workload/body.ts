@@ -1,8 +1,8 @@
 // The body of a request: JSON, text, a form (URL Standard, §5.2) or a multipart form (RFC 7578).
 import { formatExactJson, readDigits } from "../../../data/exact-json.ts";
-import type { Plain } from "../../../data/plain.ts";
+import { isRecord, type Plain } from "../../../data/plain.ts";
 import { encodeText } from "../charsets.ts";
-import { fillText, fillValue, isList, isObject, sortedEntries, toText, type Scope } from "../values.ts";
+import { fillText, fillValue, isList, sortedEntries, toText, type Scope } from "../values.ts";
 import { encodeUtf8 } from "../../../data/utf8.ts";
 
 export interface BodySpec {
@@ -50,7 +50,7 @@ function findEscape(template: string, type = ""): ((text: string, offset: number
 /** The fields of a map by name, with files last, since servers read them as a stream. A list of maps keeps its order. */
 function listFields(fields: Plain): Field[] {
   if (isList(fields)) return fields.flatMap(listFields);
-  const all = isObject(fields) ? sortedEntries(fields) : [];
+  const all = isRecord(fields) ? sortedEntries(fields) : [];
   const hasFile = ([, value]: Field): boolean => (isList(value) ? value.some(isFile) : isFile(value));
   return [...all.filter((field) => !hasFile(field)), ...all.filter(hasFile)];
 }
@@ -59,7 +59,7 @@ function listFields(fields: Plain): Field[] {
 function flatten(name: string, value: Plain): [string, string][] {
   if (isScalar(value)) return [[name, toText(value ?? "")]];
   if (isList(value)) return value.flatMap((item, i) => flatten(value.every(isScalar) ? name : `${name}[${i}]`, item));
-  return isObject(value) ? sortedEntries(value).flatMap(([key, part]) => flatten(`${name}[${key}]`, part)) : [];
+  return isRecord(value) ? sortedEntries(value).flatMap(([key, part]) => flatten(`${name}[${key}]`, part)) : [];
 }
 
 function isScalar(value: Plain): boolean {
@@ -67,7 +67,7 @@ function isScalar(value: Plain): boolean {
 }
 
 export function isFile(value: Plain): boolean {
-  return isObject(value) && "filename" in value;
+  return isRecord(value) && "filename" in value;
 }
 
 function formatMultipart(fields: Plain): Body {
@@ -85,7 +85,7 @@ function formatPart(name: string, value: Plain): string {
   const withCrlf = (text: string): string => text.replace(/\r\n|\r|\n/g, "\r\n");
   const quote = (text: string): string => `"${text.replace(/["\r\n]/g, encodeURIComponent)}"`;
   const head = `Content-Disposition: form-data; name=${quote(withCrlf(name))}`;
-  if (!isObject(value) || !isFile(value)) return encodeUtf8(`${head}\r\n\r\n${withCrlf(toText(value ?? ""))}`);
+  if (!isRecord(value) || !isFile(value)) return encodeUtf8(`${head}\r\n\r\n${withCrlf(toText(value ?? ""))}`);
   const { filename, type = "application/octet-stream", content, base64 } = value;
   const bytes =
     base64 === undefined ? encodeUtf8(toText(content)) : Buffer.from(toText(base64), "base64").toString("latin1");

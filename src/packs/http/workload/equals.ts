@@ -1,8 +1,8 @@
 // Tests of an answer's content: `equals` of a final request, and `until` of a step.
 import { toCanonicalText } from "../../../data/exact-json.ts";
-import type { Plain } from "../../../data/plain.ts";
+import { isRecord, type Plain } from "../../../data/plain.ts";
 import type { Content } from "../content.ts";
-import { isObject, sortedEntries } from "../values.ts";
+import { sortedEntries } from "../values.ts";
 
 /** True for a key of `equals` that names a part of the response. `status` alone may be a key of the body. */
 export function isPartPath(key: string): boolean {
@@ -11,7 +11,7 @@ export function isPartPath(key: string): boolean {
 
 /** @returns the expectation that the answer does not meet. */
 export function findUnequal(equals: Plain, answer: Content): string | undefined {
-  if (isObject(equals) && Object.keys(equals).some(isPartPath)) return findUnequalPart(equals, answer);
+  if (isRecord(equals) && Object.keys(equals).some(isPartPath)) return findUnequalPart(equals, answer);
   return isEqual(answer.json, equals) || answer.text.trimEnd() === equals ? undefined : toCanonicalText(equals);
 }
 

@@ -2,9 +2,9 @@
 import type { Workload } from "../../../lab/pack/workload.ts";
 import type { OperationCall, Outcome } from "../../../ports/observer.ts";
 import { parseExactJson, readDigits, toCanonicalText } from "../../../data/exact-json.ts";
-import type { Plain } from "../../../data/plain.ts";
+import { isRecord, type Plain } from "../../../data/plain.ts";
 import { isJsonPath, selectJson, type Content } from "../content.ts";
-import { fillValue, isObject, toText, type Scope } from "../values.ts";
+import { fillValue, toText, type Scope } from "../values.ts";
 import { findAwaited, isExpected, isPending, type FilledRequest } from "./request.ts";
 import type { Step } from "./steps.ts";
 import type { Result } from "./user-agent.ts";
@@ -24,7 +24,7 @@ export function createCall({ as, request: name }: Step, { json }: FilledRequest,
 }
 
 export function markAsRetry(call: OperationCall): OperationCall {
-  return isObject(call.value) ? { ...call, value: { ...call.value, isRetry: true } } : call;
+  return isRecord(call.value) ? { ...call, value: { ...call.value, isRetry: true } } : call;
 }
 
 /** True if the answer lets the round continue. */
@@ -72,7 +72,7 @@ export class OperationJudge {
       return { outcome: "ok", value: normalize(value) };
     }
     const { text, json } = answer;
-    const isEmpty = text === "" || json === null || (isObject(json) && Object.keys(json).length === 0);
+    const isEmpty = text === "" || json === null || (isRecord(json) && Object.keys(json).length === 0);
     if (isEmpty || this.#hasSeenPath) return { outcome: "ok", value: null };
     this.missedValue = describeMissingPath(answer, path);
     return { outcome: "info" };
@@ -105,7 +105,7 @@ export function isReadRequest(request: string): boolean {
 
 /** True if a step changes no data: by its key `reads`, its method, or as a query of GraphQL. */
 export function isReadStep({ request, reads, as, json = null }: Step): boolean {
-  const query = isObject(json) ? json["query"] : undefined;
+  const query = isRecord(json) ? json["query"] : undefined;
   const isQuery = typeof query === "string" && /^\s*(query\b|\{)/.test(query);
   return reads ?? (isReadRequest(request) || as?.read !== undefined || isQuery);
 }
@@ -125,7 +125,7 @@ function normalize(value: Plain): Plain {
     if (typeof part === "string")
       return /^-?\d{1,15}(\.\d+)?$/.test(part) && !/^-?0\d/.test(part) ? Number(part) : part;
     if (typeof part !== "object" || part === null) return part;
-    if (!isObject(part)) return part.map(convert);
+    if (!isRecord(part)) return part.map(convert);
     const digits = readDigits(part);
     if (digits !== undefined) return convert(digits);
     return Object.fromEntries(Object.entries(part).map(([key, inner]) => [key, convert(inner)]));

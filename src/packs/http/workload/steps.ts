@@ -3,14 +3,13 @@ import { z } from "zod";
 import type { NamedHost } from "../../../lab/scenario/check-stack.ts";
 import { durationSchema } from "../../../sim/faults/units.ts";
 import { nearest } from "../../../text/nearest.ts";
-import type { Plain } from "../../../data/plain.ts";
+import { isRecord, type Plain } from "../../../data/plain.ts";
 import { formatMilliseconds, parseDuration } from "../../../text/units.ts";
 import { writeOnceKeysField } from "../../workloads/fields.ts";
 import { isJsonPath, isPath, isRowPath, PATH_TEXT, selectJson } from "../content.ts";
 import {
   hasGenerator,
   headersSchema,
-  isObject,
   reportTo,
   toText,
   validateHeaders,
@@ -263,7 +262,7 @@ export function createFinalFields(workload: { readonly setup?: unknown } | undef
   return finalFields.superRefine((entry, context) => {
     const report = reportTo(context);
     validateRequest(entry, { list }, report);
-    const keys = isObject(entry.equals) ? Object.keys(entry.equals) : [];
+    const keys = isRecord(entry.equals) ? Object.keys(entry.equals) : [];
     if (keys.some(isPartPath)) validatePaths(keys, "equals", report);
     if (![entry.value ?? []].flat().every(isRowPath)) report(["value"], "paths, such as json.orders[].id");
   });
@@ -342,7 +341,7 @@ function validateBody(spec: RequestSpec, names: Names, report: Report): void {
     .flatMap(Object.values<Plain>)
     .flat()
     .filter(isFile)
-    .filter(isObject);
+    .filter(isRecord);
   const isValid = (file: PlainObject): boolean =>
     Object.keys(file).every((key) => FILE_KEYS.includes(key)) &&
     "content" in file !== "base64" in file &&
@@ -406,5 +405,5 @@ function isSent(json: Plain | undefined, path: string): boolean {
   if (parent === path) return false;
   const value = selectJson(json, parent);
   if (value === undefined) return isSent(json, parent);
-  return typeof value === "string" ? /^\{.*\}$/.test(value) : isObject(value) && "oneOf" in value;
+  return typeof value === "string" ? /^\{.*\}$/.test(value) : isRecord(value) && "oneOf" in value;
 }

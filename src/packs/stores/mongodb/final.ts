@@ -6,7 +6,7 @@ import type { NodeEnv, NodeId } from "../../../ports/node.ts";
 import { SocketReader } from "../../../ports/socket-reader.ts";
 import { truncate } from "../../../trace/decoder.ts";
 import { formatExactJson, readDigits, toCanonicalText } from "../../../data/exact-json.ts";
-import type { Plain } from "../../../data/plain.ts";
+import { isRecord, type Plain } from "../../../data/plain.ts";
 import { DEFAULT_PORT, type MongodbConfig } from "./config.ts";
 import { logIn } from "./host/log-in.ts";
 import type { Document } from "./protocol/bson.ts";
@@ -120,7 +120,7 @@ export function judgeResult(
   const holds = equals === undefined ? value !== false : isMatch(value, equals);
   const got = `it returned ${truncate(formatExactJson(value), 300)}`;
   const rows = (isList(value) ? value : [value]).map((row) =>
-    isList(row) ? row : isRecord(row) ? Object.values(row) : [row],
+    isList(row) ? row : isDocument(row) ? Object.values(row) : [row],
   );
   return {
     holds,
@@ -133,7 +133,7 @@ export function judgeResult(
 function isMatch(value: Plain, wanted: Plain): boolean {
   if (isList(value) && isList(wanted))
     return value.length === wanted.length && value.every((item, i) => isMatch(item, wanted[i] ?? null));
-  const named = isRecord(value) && isRecord(wanted) ? Object.entries(wanted) : [];
+  const named = isDocument(value) && isDocument(wanted) ? Object.entries(wanted) : [];
   const isEqual = (one: Plain | undefined, other: Plain): boolean =>
     toCanonicalText(one ?? null) === toCanonicalText(other);
   return named.length === 0
@@ -145,6 +145,6 @@ function isList(value: Plain): value is readonly Plain[] {
   return Array.isArray(value);
 }
 
-function isRecord(value: Plain): value is Readonly<Record<string, Plain>> {
-  return typeof value === "object" && value !== null && !isList(value) && readDigits(value) === undefined;
+function isDocument(value: Plain): value is Readonly<Record<string, Plain>> {
+  return isRecord(value) && readDigits(value) === undefined;
 }

@@ -86,7 +86,7 @@ export class SequentialRun implements Script {
     if (!this.#isFirst) return;
     for (const [{ server, store }, { places: locations }] of (checkpoints.at(-1) as Checkpoint).dumps)
       if (store.holds === "rows") this.tables.set(server, [...locations.keys()]);
-    this.restMs = Math.max(this.restMs, roundUp(findLag(this.results, new Set(this.idle.calls.map(nameBackground)))));
+    this.restMs = Math.max(this.restMs, addMargin(findLag(this.results, new Set(this.idle.calls.map(nameBackground)))));
     yield* this.#replayAll(testbed, checkpoints);
   }
 
@@ -100,7 +100,7 @@ export class SequentialRun implements Script {
     testbed.watch.calls = undefined;
     const after = yield* testbed.takeCheckpoint();
     this.idle = { calls, changes: listChanges(before.dumps, after.dumps) };
-    this.restMs = Math.max(SHORT_REST_MS, roundUp(findPeriod(calls)));
+    this.restMs = Math.max(SHORT_REST_MS, addMargin(findPeriod(calls)));
     return after;
   }
 
@@ -171,6 +171,6 @@ export function findLag(results: readonly StepResult[], background: ReadonlySet<
 }
 
 /** Half as much again, in steps of the short rest. */
-function roundUp(time: Micros): number {
+function addMargin(time: Micros): number {
   return Math.ceil((1.5 * time) / 1_000 / SHORT_REST_MS) * SHORT_REST_MS;
 }

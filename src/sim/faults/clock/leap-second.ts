@@ -1,7 +1,6 @@
 import { defineFault } from "../define-fault.ts";
 import { offsetWalls, WALL_READ } from "./wall-clocks.ts";
-
-const SECOND = 1_000_000;
+import { SECOND } from "../../../text/units.ts";
 
 export const leapSecond = defineFault({
   kind: "leap-second",
@@ -10,7 +9,7 @@ export const leapSecond = defineFault({
   about: "Sets wall clocks back by one second, so that this second happens twice.",
   touches: WALL_READ,
   examples: ["{ kind: leap-second, nodes: [all], at: 10s }"],
-  start: (context) => offsetWalls(context, -SECOND),
+  start: (context) => offsetWalls(context, -1 * SECOND),
   begins: ({ who }) => `A leap second: the wall clock of ${who} repeats one second.`,
   ends: () => "",
   draws: {

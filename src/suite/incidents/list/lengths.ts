@@ -3,11 +3,11 @@ import type { IncidentLength } from "../../../lab/pack/incident-kind.ts";
 import { findFailover } from "../../../model/failover.ts";
 import type { Site, Survey } from "../../../survey/survey.ts";
 import type { Micros } from "../../../trace/record.ts";
-import { outlast, roundUp } from "../../../plans/outlast.ts";
+import { outlast, roundUpReadably } from "../../../plans/outlast.ts";
 import type { SearchedScenario } from "../../../plans/variations.ts";
 import { shortSeconds } from "../../../text/words.ts";
+import { SECOND } from "../../../text/units.ts";
 
-const SECOND: Micros = 1_000_000;
 const LIMITS = {
   restart: 5 * SECOND,
   silence: 10 * SECOND,
@@ -46,7 +46,7 @@ export function offBeat(length: Micros): Micros {
  * locks, so the range lies above it.
  */
 export function stretch(length: Micros): Micros {
-  return offBeat(roundUp(STRETCH * (length - OFF_BEAT_US)));
+  return offBeat(roundUpReadably(STRETCH * (length - OFF_BEAT_US)));
 }
 
 /** The longest time for which one node may keep others waiting: the lifetime of a lock, or else the longest timer. */
@@ -89,7 +89,7 @@ export function outlastTakeover(searched: SearchedScenario): Micros {
   const [from, to] = searched.survey.window;
   // Regular work repeats within the baseline, so the baseline's length bounds two turns of it, whatever its timers are.
   const twoTurns = Math.min(2 * findLongestTimer(searched.survey), to - from);
-  return offBeat(roundUp(outlast(findLease(searched)) + Math.max(LIMITS.timerMin, twoTurns)));
+  return offBeat(roundUpReadably(outlast(findLease(searched)) + Math.max(LIMITS.timerMin, twoTurns)));
 }
 
 /** A pause that outlasts the locks of these nodes. Without a known lock, it outlasts all timers but the longest, which may be a timeout. */

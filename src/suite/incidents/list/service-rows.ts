@@ -1,11 +1,10 @@
 // What happens to a replica of a service: to its leader or the holder of its lock, if it has one.
-import { formatDuration } from "../../../text/units.ts";
+import { formatDuration, SECOND } from "../../../text/units.ts";
 import { offBeat } from "./lengths.ts";
 import { REPEATED, type Row, POWER_LOSS } from "./row.ts";
 import type { Service } from "./subjects.ts";
 import { createDeploymentRow, DEPLOYMENT_NAME, listScalingRows, SCALING_NAME } from "./deployment.ts";
 
-const SECOND = 1_000_000;
 /** The load balancers and NAT gateways of clouds forget an idle connection after about 4 to 10 minutes. */
 const IDLE_LIMIT = 240 * SECOND;
 
@@ -91,11 +90,11 @@ const SURROUNDING_ROWS: readonly Row<Service>[] = [
     title: "{victim} is killed while it shuts down",
     families: ["deployments", "kills"],
     length: "restart",
-    faults: ({ victim, length }, { farewells: [, ...later] }, timing) => [
+    faults: ({ victim, length }, { shutdownCalls: [, ...later] }, timing) => [
       { kind: "stop", node: victim, for: length },
       { kind: "kill", node: victim, at: { before: later[(timing - 1) % later.length] ?? "" }, for: length },
     ],
-    fits: ({ farewells }) => farewells.length > 1,
+    fits: ({ shutdownCalls }) => shutdownCalls.length > 1,
     aim: "any-time",
     timingsMax: 3,
     remedies: { stuck: "Let a state that a shutdown announces expire, or let the next start reset it." },

@@ -66,8 +66,8 @@ export interface Service extends SurveyedSubject {
   readonly deployment: Deployment;
   /** True if it has connections, and all clients of the scenario can rest. */
   readonly hasRestingLoad: boolean;
-  /** See {@link Survey.farewells}. */
-  readonly farewells: readonly string[];
+  /** See {@link Survey.shutdownCalls}. */
+  readonly shutdownCalls: readonly string[];
   /** Of a service: what it did at its start. */
   readonly starts: readonly ServiceGroup[];
 }
@@ -220,7 +220,7 @@ export class Subjects {
    */
   #listNodeCallers(isAskedFor: boolean, talking: readonly string[]): Record<"others" | "members", Caller[]> {
     const { service, cluster } = this.#survey;
-    const members = cluster?.standing === "subject" ? [...cluster.peers, ...cluster.gateways] : [];
+    const members = cluster?.role === "under-test" ? [...cluster.peers, ...cluster.gateways] : [];
     if (members.length > 0 && cluster?.operations === "history" && !isAskedFor) return { others: [], members: [] };
     // One file may be a server and its client, in two entries of `nodes`. Without a leader, they are a service and its dependency.
     const isPeer = (caller: string, id: string): boolean =>
@@ -290,7 +290,7 @@ export class Subjects {
       briefPause: findBriefPause(this.#searched, nodes),
       deployment: planDeployment(this.#searched, nodes),
       hasRestingLoad: starts.length > 0 && this.#canLoadRest(),
-      farewells: this.#survey.farewells?.[nodes[0] ?? ""] ?? [],
+      shutdownCalls: this.#survey.shutdownCalls?.[nodes[0] ?? ""] ?? [],
       starts,
     };
   }

@@ -274,7 +274,7 @@ export class ServerProcess implements RunningProgram {
       severity,
       sqlstate,
       message,
-      statement: shorten(error.statement),
+      statement: summarizeStatement(error.statement),
     });
   }
 
@@ -285,11 +285,11 @@ export class ServerProcess implements RunningProgram {
       lock: LOCKS[lockType] ?? "other",
       holder: holder?.socket.peer ?? "",
       holderPort: holder?.socket.peerPort ?? 0,
-      statement: shorten(statement),
+      statement: summarizeStatement(statement),
     });
   }
 }
 
-function shorten(statement: string): string {
+function summarizeStatement(statement: string): string {
   return truncate(normalizeSql(decodeUtf8(statement)), TEXT_MAX);
 }

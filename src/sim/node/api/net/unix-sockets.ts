@@ -30,7 +30,7 @@ export class UnixSockets {
 
   /** @returns a function that removes the name, or the code of the error. */
   bind(given: string, port: number): (() => void) | string {
-    const path = shorten(given);
+    const path = truncateSocketPath(given);
     const isAbstract = path.startsWith("\0");
     const system = this.#system;
     const name = this.#call(() => {
@@ -59,7 +59,7 @@ export class UnixSockets {
 
   /** @returns the port, or the code of the error. */
   find(given: string): number | string {
-    const path = shorten(given);
+    const path = truncateSocketPath(given);
     if (path.startsWith("\0")) return this.#abstract.get(path)?.port ?? "ECONNREFUSED";
     return this.#call(() => {
       const place = this.#system.get(path);
@@ -71,7 +71,7 @@ export class UnixSockets {
   /** Adds permission bits. */
   permit(path: string, bits: number): void {
     this.#call(() => {
-      const place = this.#system.get(shorten(path));
+      const place = this.#system.get(truncateSocketPath(path));
       this.#system.change(place, { mode: (place.file?.attributes?.mode ?? 0) | bits });
     });
   }
@@ -89,6 +89,6 @@ export class UnixSockets {
   }
 }
 
-function shorten(path: string): string {
+function truncateSocketPath(path: string): string {
   return path.slice(0, PATH_BYTES_MAX);
 }

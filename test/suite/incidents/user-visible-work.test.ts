@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { measureByWork } from "../../../src/results/metrics.ts";
-import { keepFeltWork } from "../../../src/suite/incidents/felt-work.ts";
+import { keepUserVisibleWork } from "../../../src/suite/incidents/user-visible-work.ts";
 
 it("keeps the steps, and the calls that no client waits for", () => {
   const downtime = measureByWork("us", [
@@ -10,7 +10,7 @@ it("keeps the steps, and the calls that no client waits for", () => {
     ["POST /charges to pay", { value: 4 }],
   ]);
   const delay = measureByWork("us", [["shop POST /orders → pay POST /charges", { value: 4 }]]);
-  const felt = keepFeltWork({ downtime, "extra-delay": delay });
+  const felt = keepUserVisibleWork({ downtime, "extra-delay": delay });
   expect(Object.keys(felt["downtime"]?.byWork ?? {})).toEqual([
     "POST /charges to pay",
     "POST /orders",

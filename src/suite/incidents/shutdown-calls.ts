@@ -11,13 +11,13 @@ import { examine } from "../../examine/examine.ts";
 /** SIGTERM comes after this much of the load. */
 const SETTLING = 5_000_000;
 
-/** Adds {@link Survey.farewells}, if a program handles SIGTERM. */
-export async function withFarewells(template: LoadedScenario, survey: Survey): Promise<Survey> {
+/** Adds {@link Survey.shutdownCalls}, if a program handles SIGTERM. */
+export async function withShutdownCalls(template: LoadedScenario, survey: Survey): Promise<Survey> {
   const { groups } = template.scenario.nodeList;
   const stopped = groups.filter(({ ids }) => survey.nodes.some(({ id, handlesStop }) => id === ids[0] && handlesStop));
   const [from, to] = survey.window;
-  const farewells = new Map<string, string[]>();
-  // One at a time, since a service may say its goodbye to another one.
+  const shutdownCalls = new Map<string, string[]>();
+  // One at a time, since a service may call another one while it shuts down.
   for (const {
     ids: [node = ""],
     spec,
@@ -34,9 +34,10 @@ export async function withFarewells(template: LoadedScenario, survey: Survey): P
         if (step.type === "print") return;
         const site = log.count(step);
         if (cluster.kernel.now < time) return;
-        const isFarewell = step.from === node && step.to !== node && !usual.has(site);
+        const isShutdownCall = step.from === node && step.to !== node && !usual.has(site);
         usual.add(site);
-        if (isFarewell && step.request?.isHandshake !== true) farewells.getOrInsertComputed(node, () => []).push(site);
+        if (isShutdownCall && step.request?.isHandshake !== true)
+          shutdownCalls.getOrInsertComputed(node, () => []).push(site);
       });
       cluster.at(time, () => cluster.node(node).awaitEnd(() => cluster.kernel.stop()));
       cluster.at(time + (spec.stopGrace ?? GRACE), () => cluster.kernel.stop());
@@ -44,5 +45,5 @@ export async function withFarewells(template: LoadedScenario, survey: Survey): P
     const options = { seed: SURVEY_SEED, strict: false, createOtherRuns: undefined, extensions: [() => ({ connect })] };
     await examine({ scenario: loaded, ...options, purpose: "first baseline" });
   }
-  return farewells.size === 0 ? survey : { ...survey, farewells: Object.fromEntries(farewells) };
+  return shutdownCalls.size === 0 ? survey : { ...survey, shutdownCalls: Object.fromEntries(shutdownCalls) };
 }

@@ -16,7 +16,7 @@ export interface Runtime {
 }
 
 /** Options for running a scenario once more in another process. */
-export interface Elsewhere {
+export interface ChildRunOptions {
   readonly path: string;
   /** A file may hold several scenarios. */
   readonly scenarioName: string;
@@ -36,7 +36,7 @@ export interface Elsewhere {
 
 /** Task of the process, as JSON in its first argument. */
 export interface RunTask extends Pick<
-  Elsewhere,
+  ChildRunOptions,
   "path" | "scenarioName" | "seed" | "checks" | "writerOf" | "isJudged"
 > {
   readonly task: "run";
@@ -59,7 +59,7 @@ export interface RunAnswer {
  *
  * @throws {Error} with what the process wrote to stderr when it fails.
  */
-export async function runElsewhere(run: Elsewhere): Promise<RunAnswer & { readonly trace: Trace }> {
+export async function runInChild(run: ChildRunOptions): Promise<RunAnswer & { readonly trace: Trace }> {
   const directory = await mkdtemp(join(tmpdir(), "faultline-run-"));
   try {
     const file = join(directory, "trace.bin");
