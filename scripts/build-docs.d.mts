@@ -25,3 +25,12 @@ export function cliPage(parts: {
   readonly DEFAULTS: unknown;
   readonly variableOf: unknown;
 }): Readonly<Record<string, string>>;
+
+/** The index of the API as text, by path. */
+export function apiPage(entries: readonly string[]): Readonly<Record<string, string>>;
+
+/** The pages of dist/reference as text, by path. */
+export function packagedPages(parts: {
+  readonly known: unknown;
+  readonly nameSystemCall: unknown;
+}): Readonly<Record<string, string>>;

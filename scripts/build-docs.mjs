@@ -1,10 +1,10 @@
-// Writes the generated pages of docs/reference. Their prose is in scripts/reference/*.md, and their tables come from the definitions in src.
-// Usage: npm run build && node scripts/build-docs.mjs [--check]
+// Writes the generated pages. Their prose is in scripts/reference/*.md, and their tables come from the definitions in src.
+// Usage: npm run build && node scripts/build-docs.mjs [--check]. It writes the committed pages in docs/reference.
+// With --packaged, which each build passes, it writes the long tables in dist/reference instead.
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { dirname, relative, resolve } from "node:path";
+import { dirname, posix, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
-import { formatEntryPoints } from "./reference/entry-points.mjs";
 import { rulesParts } from "./reference/rules.mjs";
 import {
   fieldRows,
@@ -41,7 +41,17 @@ export function referencePages({
       finals: finalsParts(known.finals ?? [], listStepRows(known.workloads)),
     }),
     ...page("checks", rulesParts({ checkers, packs, unlisted: otherRules, schema: scenarioSchema })),
-    ...page("api", { entries: formatEntryPoints(root), scriptErrorCodes: formatScriptErrorCodes() }),
+  };
+}
+
+/** The index of the API, by path. */
+export function apiPage(entries) {
+  return page("api", { entries, scriptErrorCodes: formatScriptErrorCodes() });
+}
+
+/** The pages that only the package has, by path. */
+export function packagedPages({ known, nameSystemCall }) {
+  const pages = {
     ...page("programs", {
       clientWorkloads: formatClientWorkloads(known.workloads),
       sections: [
@@ -52,7 +62,20 @@ export function referencePages({
         ),
       ],
     }),
+    ...page("records", {}),
+    ...page("kernel", { calls: formatSystemCalls(root, nameSystemCall) }),
   };
+  // Links are written as from docs/reference, like those of every other template.
+  const relink = (_, target) => {
+    const path = posix.join("docs/reference", target);
+    return `](${path in pages ? target : `../../${path}`}`;
+  };
+  return Object.fromEntries(
+    Object.entries(pages).map(([path, text]) => [
+      path.replace("docs/", "dist/"),
+      text.replace(/\]\((?!https?:)([^)#]+)/g, relink),
+    ]),
+  );
 }
 
 /** The page about the command line, by path. */
@@ -357,7 +380,13 @@ function settingRows(config) {
   });
 }
 
-if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(import.meta.url)) {
+async function loadPackagedPages() {
+  const { createCatalog } = await import("../dist/catalog/catalog.js");
+  const { nameSystemCall } = await import("../dist/hosts/process/system-calls.js");
+  return packagedPages({ known: createCatalog().names, nameSystemCall });
+}
+
+async function loadCommittedPages() {
   const { findScenarioSchema } = await import("../dist/lab/scenario/model.js");
   const { createCatalog, UNLISTED_RULES } = await import("../dist/catalog/catalog.js");
   const { exampleConnectivity } = await import("../dist/sim/faults/network/connectivity.js");
@@ -375,16 +404,16 @@ if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(
   const ofCli = ["verbs", "help", "config/config-schema", "config/defaults", "config/env"];
   const cliModules = await Promise.all(ofCli.map((name) => import(`../dist/cli/${name}.js`)));
   Object.assign(pages, cliPage(Object.assign({}, ...cliModules)));
-  const { nameSystemCall } = await import("../dist/hosts/process/system-calls.js");
-  Object.assign(pages, page("kernel", { calls: formatSystemCalls(root, nameSystemCall) }));
-  const { formatComponentOptions } = await import("./reference/component-options.mjs");
-  Object.assign(pages, page("options", { sections: formatComponentOptions(root) }));
   Object.assign(pages, page("search", await (await import("./reference/recipes.mjs")).formatRecipes()));
-  const { apiPages } = await import("./reference/api.mjs");
-  Object.assign(pages, await apiPages(root, faultKinds.all));
-  mkdirSync(resolve(root, "docs/reference/api"), { recursive: true });
+  const { formatApi, readApi } = await import("./reference/api.mjs");
+  return { ...pages, ...apiPage(formatApi(readApi(root))) };
+}
+
+if (process.argv[1] !== undefined && resolve(process.argv[1]) === fileURLToPath(import.meta.url)) {
+  const pages = await (process.argv.includes("--packaged") ? loadPackagedPages() : loadCommittedPages());
   for (const [path, text] of Object.entries(pages)) {
     const file = resolve(root, path);
+    mkdirSync(dirname(file), { recursive: true });
     if (!process.argv.includes("--check")) writeFileSync(file, text);
     else if (!existsSync(file) || readFileSync(file, "utf8") !== text)
       throw new Error(`${relative(root, file)} is stale: run npm run build && node scripts/build-docs.mjs`);

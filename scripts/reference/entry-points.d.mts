@@ -1,2 +1,2 @@
-/** The entry points of the package, each with its source file and the name of its page. */
-export function listEntryPoints(root: string): { name: string; source: string; page: string }[];
+/** The entry points of the package, each with its source file. */
+export function listEntryPoints(root: string): { name: string; source: string }[];

@@ -1,11 +1,10 @@
-// The entry points of the package, for the pages of the API.
+// The entry points of the package, for the index of the API.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { table } from "./schema-tables.mjs";
 
-/** What each entry point is for. A name that several of them export is described on the page of the first. */
-export const PURPOSES = {
-  "faultline/components": "All components, and the ports and events that they share.",
+/** What each entry point is for. */
+const PURPOSES = {
+  "faultline/components": "All components of the entry points below it, and the ports and events that they share. The package `faultline-components` has the same exports.",
   faultline:
     "Tests as scripts, scenarios in code, runs and searches, and the parts for your own programs, faults and rules.",
   "faultline/components/split-brain": "The split-brain detector and the write fence.",
@@ -27,10 +26,10 @@ export const PURPOSES = {
   "faultline/jest": "Tests for Jest.",
   "faultline/node-test": "Tests for `node:test`.",
   "faultline/fast-check": "Faults and properties for fast-check.",
-  "faultline/pack": "Lower-level parts of the simulator, for a [pack](../../extend/packs.md) of your own.",
+  "faultline/pack": "Lower-level parts of the simulator, for a [pack](../extend/packs.md) of your own.",
 };
 
-/** The entry points of the package, each with its source file and the name of its page. */
+/** The entry points of the package, each with its source file. */
 export function listEntryPoints(root) {
   const { exports } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
   return Object.entries(exports)
@@ -38,20 +37,10 @@ export function listEntryPoints(root) {
     .map(([path, target]) => ({
       name: `faultline${path.slice(1)}`,
       source: target.default.replace("./dist/", "src/").replace(/js$/, "ts"),
-      page: `${path === "." ? "faultline" : path.slice(2).replaceAll("/", "-")}.md`,
     }));
 }
 
-/** The table of entry points for docs/reference/api.md. */
-export function formatEntryPoints(root) {
-  const rows = listEntryPoints(root).map(({ name, page }) => [
-    `[\`${name}\`](api/${page})`,
-    findPurpose(name).replaceAll("](../", "]("),
-  ]);
-  return table(["entry point", "content"], rows);
-}
-
 export function findPurpose(name) {
-  if (!Object.hasOwn(PURPOSES, name)) throw new Error(`scripts/reference/api.mjs does not say what ${name} is for.`);
+  if (!Object.hasOwn(PURPOSES, name)) throw new Error(`scripts/reference/entry-points.mjs does not say what ${name} is for.`);
   return PURPOSES[name];
 }

@@ -3,10 +3,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, it } from "vitest";
+import { readApi } from "../../scripts/reference/api.mjs";
 import { faultline } from "../e2e/run-cli.ts";
 
 const FOLDER = join(import.meta.dirname, "documented-keys");
-const API = readFileSync("docs/reference/api/faultline.md", "utf8");
+const API = readApi(process.cwd()).find(({ name }) => name === "faultline")!.exports;
 const SAMPLES = (await import(pathToFileURL(join(FOLDER, "definitions.mjs")).href)) as Record<string, object>;
 
 /** The names in the first column of the first table with this header. */
@@ -17,10 +18,10 @@ function listTableKeys(page: string, header: string): string[] {
   return cells.slice(2).flatMap((cell) => Array.from(cell.matchAll(/`(\w+)/g), ([, key = ""]) => key));
 }
 
-/** The members of a type on the page of the API. */
+/** The members of an exported type. */
 function listMembers(type: string, { except = [] }: { except?: readonly string[] } = {}): string[] {
-  const [section = ""] = API.slice(API.indexOf(`### \`${type}\``)).split("\n### ");
-  return Array.from(section.matchAll(/^- `(\w+)/gm), ([, key = ""]) => key).filter((key) => !except.includes(key));
+  const members = API.find(({ name }) => name === type)!.listMembers();
+  return members.map(({ name }) => name).filter((key) => !except.includes(key));
 }
 
 const DOCUMENTED = {
@@ -48,7 +49,7 @@ it.each(Object.entries(DOCUMENTED))("the sample %s has every documented key", (n
 it("has a sample for every define function", () => {
   const files = ["definitions.mjs", "scenarios.mjs", "keys.config.mjs"];
   const code = files.map((file) => readFileSync(join(FOLDER, file), "utf8")).join("\n");
-  const functions = Array.from(API.matchAll(/^### `(define\w+)`/gm), ([, name = ""]) => name);
+  const functions = API.map(({ name }) => name).filter((name) => name.startsWith("define"));
   expect(functions).toContain("definePack");
   expect(functions.filter((name) => !code.includes(`${name}(`))).toEqual([]);
 });

@@ -1,11 +1,13 @@
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join, normalize } from "node:path/posix";
 import { describe, expect, it } from "vitest";
+import { PACKAGED_PAGES } from "./packaged-pages.ts";
 import { pages } from "./snippets.ts";
 import { globFiles } from "../../src/runner/files/glob-files.ts";
 
 const find = (...patterns: string[]): string[] => globFiles(patterns);
-const proseOf = (page: string): string => readFileSync(page, "utf8").replace(/^```[\s\S]*?^```$/gm, "");
+const textOf = (page: string): string => PACKAGED_PAGES[page] ?? readFileSync(page, "utf8");
+const proseOf = (page: string): string => textOf(page).replace(/^```[\s\S]*?^```$/gm, "");
 
 /** The anchors that GitHub gives the headings of a page. */
 function anchorsOf(page: string): string[] {
@@ -29,11 +31,13 @@ function linksOf(page: string): string[] {
 
 function isDead(target: string): boolean {
   const [path = "", anchor] = target.split("#");
-  return !existsSync(path) || (anchor !== undefined && path.endsWith(".md") && !anchorsOf(path).includes(anchor));
+  const exists = path in PACKAGED_PAGES || existsSync(path);
+  return !exists || (anchor !== undefined && path.endsWith(".md") && !anchorsOf(path).includes(anchor));
 }
 
 describe("links", () => {
-  it.each(find("*.md", "docs/**/*.md", "examples/**/*.md", "scenarios/**/*.md"))("of %s are alive", (page) => {
+  const committed = find("*.md", "docs/**/*.md", "examples/**/*.md", "scenarios/**/*.md");
+  it.each([...committed, ...Object.keys(PACKAGED_PAGES)])("of %s are alive", (page) => {
     expect(linksOf(page).filter(isDead)).toEqual([]);
   });
 
@@ -58,7 +62,7 @@ it("every page that a message, a comment or a scenario names exists", () => {
   const named = files.flatMap((file) =>
     [
       ...readFileSync(file, "utf8").matchAll(
-        /(?<![\w/.])(?:node_modules\/faultline\/)?(docs\/[\w/-]+\.md(?:#[\w-]+)?)/g,
+        /(?<![\w/.])(?:node_modules\/faultline\/)?((?:docs|dist\/reference)\/[\w/-]+\.md(?:#[\w-]+)?)/g,
       ),
     ].map(([, target = ""]) => ({ file, target })),
   );

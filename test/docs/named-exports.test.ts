@@ -2,22 +2,17 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 
-const API = "docs/reference/api";
-
 it("whatever the pages name of the code can be imported", () => {
   const source = readdirSync("src", { recursive: true, encoding: "utf8" }).filter((file) => file.endsWith(".ts"));
   const text = source.map((file) => readFileSync(join("src", file), "utf8")).join("\n");
   const declared = new Set(
     [...text.matchAll(/^export (?:abstract )?(?:class|function|interface|type) (\w+)/gm)].map(second),
   );
-  // `api.slow.test.ts` checks that these pages have a heading for each export.
-  const reference = readdirSync(API)
-    .map((file) => readFileSync(join(API, file), "utf8"))
-    .join("\n");
-  const importable = new Set([...reference.matchAll(/^### `(\w+)`/gm)].map(second));
-  // The pages on the design name what is internal, and the pages of the API name members and the types in signatures.
+  // `api.slow.test.ts` checks that the index has each export.
+  const importable = new Set([...readFileSync("docs/reference/api.md", "utf8").matchAll(/`(\w+)`/g)].map(second));
+  // The pages on the design name what is internal.
   const pages = readdirSync("docs", { recursive: true, encoding: "utf8" }).filter(
-    (file) => file.endsWith(".md") && !/(architecture|decisions)\.md$|\bapi[\\/]/.test(file),
+    (file) => file.endsWith(".md") && !/(architecture|decisions|api)\.md$/.test(file),
   );
   const named = pages.flatMap((file) => {
     const prose = readFileSync(join("docs", file), "utf8").replace(/```[^]*?```/g, "");

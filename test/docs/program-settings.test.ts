@@ -7,10 +7,11 @@ import { MAX_OFFSET_MS_DEFAULT, resolvePosAdapterConfig } from "../../src/progra
 import { CAPACITY_DEFAULT } from "../../src/components/receipts/receipt-command.ts";
 import { raftConfig } from "../../src/components/raft/raft-config.ts";
 import { toLoadedScenario } from "../../src/examine/run-spec.ts";
+import { PACKAGED_PAGES } from "./packaged-pages.ts";
 
-/** Defaults that docs/reference/programs.md states for a program, by setting, as the program gets them. */
+/** Defaults that dist/reference/programs.md states for a program, by setting, as the program gets them. */
 function statedDefaults(program: string): Map<string, unknown> {
-  const page = readFileSync("docs/reference/programs.md", "utf8");
+  const page = PACKAGED_PAGES["dist/reference/programs.md"]!;
   const section = page.split("\n## ").find((one) => one.startsWith(`Program \`${program}\``)) ?? "";
   const rows = section.matchAll(/^\| `([\w.]+)` \| (.+?) \| (.+?) \| /gm);
   return new Map(

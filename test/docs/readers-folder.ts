@@ -29,7 +29,8 @@ export function readersFolder(): ReadersFolder {
   for (const name of ["docs", "examples"]) symlinkSync(resolve(name), join(folder, name));
   // A page keeps a regression case there.
   cpSync("scenarios", join(folder, "scenarios"), { recursive: true });
-  const snippets = pages()
+  // The last is the template of the only packaged page with a snippet.
+  const snippets = [...pages(), "scripts/reference/programs.md"]
     .filter((page) => page !== INSTALL && !TUTORIALS.includes(page))
     .flatMap(snippetsOf);
   for (const { file, text } of snippets)

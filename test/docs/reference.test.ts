@@ -13,6 +13,7 @@ import { readText } from "../read-text.mjs";
 import { configSchema } from "../../src/cli/config/config-schema.ts";
 import { DEFAULTS } from "../../src/cli/config/defaults.ts";
 import { variableOf } from "../../src/cli/config/env.ts";
+import { PACKAGED_PAGES } from "./packaged-pages.ts";
 
 // Tests of the same process may have registered code of theirs.
 const catalog = buildCatalog(PACKS);
@@ -43,7 +44,7 @@ describe("the reference", () => {
       expect(touched, kind).toContain(`\`${kind}\``);
     }
     const empty = [
-      ...Object.values(pages)
+      ...Object.values({ ...pages, ...PACKAGED_PAGES })
         .join("\n")
         .matchAll(/^\| .*\| +\|$/gm),
     ];
@@ -51,7 +52,7 @@ describe("the reference", () => {
   });
 
   it("lists every rule, and has no gap left in a template", () => {
-    const text = Object.values(pages).join("\n");
+    const text = Object.values({ ...pages, ...PACKAGED_PAGES }).join("\n");
     expect(text.match(/(?<!`)\{\{.*\}\}/g)).toBeNull();
     for (const { name } of catalog.checkers) expect(text).toContain(`\n#### \`${name}\`\n`);
   });

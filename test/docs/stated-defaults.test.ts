@@ -1,4 +1,4 @@
-// A doc comment cannot take its default from the code, so this test compares the two. The comments become options.md and the API's pages.
+// A doc comment cannot take its default from the code, so this test compares the two.
 import { globSync } from "node:fs";
 import { dirname } from "node:path/posix";
 import { expect, it } from "vitest";

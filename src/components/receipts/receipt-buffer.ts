@@ -95,7 +95,7 @@ export interface ClaimRequest {
  * over the `syncing` receipts of earlier ones. So no clock decides who may send, and no receipt waits longer than the
  * next grant of the lock.
  *
- * @remarks Every change of a status is observed as the point `receipt.status` (docs/reference/records.md).
+ * @remarks Every change of a status is observed as the point `receipt.status` (dist/reference/records.md).
  * @throws {BufferUnavailableError} any call.
  */
 export interface ReceiptBuffer {

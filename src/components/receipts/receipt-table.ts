@@ -231,7 +231,7 @@ export function settled(receipt: Receipt, how: Settlement): Partial<Receipt> {
   }
 }
 
-/** Records a change of a receipt, as docs/reference/records.md has it. */
+/** Records a change of a receipt, as dist/reference/records.md has it. */
 export function observeChange(observer: Observer, { from, receipt }: ReceiptChange): void {
   const { id, posId, status, claim, retryCount } = receipt;
   observer.point("receipt.status", { id, pos: posId, from, to: status, claim, retries: retryCount });

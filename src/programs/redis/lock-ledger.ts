@@ -12,7 +12,7 @@ export interface Grant {
 
 /**
  * The server's record of its locks: all events of a key that the lock script granted, whatever caused them. Points
- * `lock.grant`, `lock.extend`, `lock.release`, `lock.expire`, `lock.forget` (docs/reference/records.md).
+ * `lock.grant`, `lock.extend`, `lock.release`, `lock.expire`, `lock.forget` (dist/reference/records.md).
  */
 export class LockLedger {
   readonly #observer: Observer;

@@ -22,7 +22,7 @@ export const textTimeline: ExportFormat = {
   ],
 };
 
-/** The records of a slice as JSON, one a line, as docs/reference/records.md describes them. */
+/** The records of a slice as JSON, one a line, as dist/reference/records.md describes them. */
 export const ndjson: ExportFormat = {
   name: "ndjson",
   extension: "ndjson",

@@ -23,7 +23,7 @@ export interface SceneOptions {
   readonly rules?: readonly Checker[];
 }
 
-/** A hand-written run: what happens, in the words of docs/reference/records.md, shown to one or more checkers as it is written. */
+/** A hand-written run: what happens, in the words of dist/reference/records.md, shown to one or more checkers as it is written. */
 export class Scene {
   readonly trace: TraceWriter;
   readonly facts: RunFacts;

@@ -12,7 +12,7 @@ const MODULES =
   `select epoll mmap selectors os shutil socket time signal resource subprocess fcntl posix threading`.split(" ");
 const PYTHON = "/usr/bin/python3";
 const SCRIPT = join(import.meta.dirname, "run-module.py");
-const MANUAL = join(import.meta.dirname, "../../../docs/reference/kernel.md");
+const MANUAL = join(import.meta.dirname, "../../../dist/reference/kernel.md");
 /** New namespaces for the network, processes and mounts, and then a user without privileges, as in a command. */
 const ISOLATION = ["--net", "--pid", "--fork", "--kill-child", "--mount-proc", "sh", "-c"];
 const AS_NOBODY = `ip link set lo up; sysctl -qw net.ipv6.conf.all.disable_ipv6=1; script=$(cat "$1"); mount -t tmpfs tmp /tmp; cd /tmp

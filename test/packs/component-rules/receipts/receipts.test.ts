@@ -16,7 +16,7 @@ interface Options {
   readonly network?: RunFacts["network"];
 }
 
-/** Tills `pos1` …, one Redis, one OFD, in the words of docs/reference/records.md. */
+/** Tills `pos1` …, one Redis, one OFD, in the words of dist/reference/records.md. */
 class ReceiptScene {
   readonly trace: TraceWriter;
   readonly #checkers: CheckerSet;

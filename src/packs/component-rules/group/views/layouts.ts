@@ -1,4 +1,4 @@
-// The fields that rules read of the most frequent records. docs/reference/records.md has their meaning.
+// The fields that rules read of the most frequent records. dist/reference/records.md has their meaning.
 import type { RowLayout } from "../../../../trace/rows.ts";
 import { intOf, textOf } from "../../../../lab/checkers/views/fields.ts";
 
