@@ -19,7 +19,11 @@ export function readApi(root) {
   const readComment = (symbol) => ts.displayPartsToString(symbol.getDocumentationComment(checker));
   const describe = (exported) => {
     const symbol = exported.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(exported) : exported;
-    const comment = readComment(symbol);
+    // The comment of `export * as name` is on that statement.
+    const [declaration] = exported.declarations;
+    const comment = ts.isNamespaceExport(declaration)
+      ? (ts.getTextOfJSDocComment(declaration.parent.jsDoc?.at(-1).comment) ?? "")
+      : readComment(symbol);
     const isVariable = (symbol.flags & ts.SymbolFlags.Variable) !== 0;
     return {
       name: exported.name,
@@ -77,7 +81,10 @@ export function formatApi(api) {
       ["Values", own.filter(({ isValue, isFault }) => isValue && !isFault).map(link)],
       ["[Faults](faults.md)", own.filter(({ isFault }) => isFault).map(plain)],
       ["Types", own.filter(({ isValue }) => !isValue).map(link)],
-      ["Also exported", others.filter((one) => !(isAggregate(entry) && isComponent(homes.get(identify(one))))).map(plain)],
+      [
+        "Also exported",
+        others.filter((one) => !(isAggregate(entry) && isComponent(homes.get(identify(one))))).map(plain),
+      ],
     ];
     return [
       `## \`${entry.name}\``,

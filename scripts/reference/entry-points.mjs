@@ -4,7 +4,8 @@ import { join } from "node:path";
 
 /** What each entry point is for. */
 const PURPOSES = {
-  "faultline/components": "All components of the entry points below it, and the ports and events that they share. The package `faultline-components` has the same exports.",
+  "faultline/components":
+    "All components of the entry points below it, and the ports and events that they share. The package `faultline-components` has the same exports.",
   faultline:
     "Tests as scripts, scenarios in code, runs and searches, and the parts for your own programs, faults and rules.",
   "faultline/components/split-brain": "The split-brain detector and the write fence.",
@@ -41,6 +42,7 @@ export function listEntryPoints(root) {
 }
 
 export function findPurpose(name) {
-  if (!Object.hasOwn(PURPOSES, name)) throw new Error(`scripts/reference/entry-points.mjs does not say what ${name} is for.`);
+  if (!Object.hasOwn(PURPOSES, name))
+    throw new Error(`scripts/reference/entry-points.mjs does not say what ${name} is for.`);
   return PURPOSES[name];
 }

@@ -38,7 +38,9 @@ it.each(["", "Parses a mark."])("does not count %j as a description", (comment) 
 it("describes every option of the components", () => {
   const types = api
     .filter(({ name }) => CORE_COMPONENTS.test(name))
-    .flatMap(({ exports }) => exports.filter(({ name }) => /Options$|^(SlidingWindow|Election|RaftConfig)$/.test(name)));
+    .flatMap(({ exports }) =>
+      exports.filter(({ name }) => /Options$|^(SlidingWindow|Election|RaftConfig)$/.test(name)),
+    );
   const missing = types.flatMap((type) =>
     type
       .listMembers()

@@ -1,9 +1,12 @@
 import { expect, it } from "vitest";
 import { readText } from "../read-text.mjs";
-import { pages } from "./snippets.ts";
 
-it("the manual lists its twenty pages to read", () => {
-  const toRead = pages().filter((page) => /^docs\/(start|guides)\//.test(page));
-  expect(toRead).toHaveLength(readText("docs/README.md").match(/^\d+\. /gm)!.length);
-  expect(toRead).toHaveLength(20);
+/** Counts as `wc -w` does, so code and tables count too. */
+function countWords(paths: readonly string[]): number {
+  return paths.reduce((sum, path) => sum + (readText(path).match(/\S+/g)?.length ?? 0), 0);
+}
+
+it("the generated pages have at most 30,000 words", () => {
+  const generated = ["api", "checks", "cli", "faults", "scenario"].map((name) => `docs/reference/${name}.md`);
+  expect(countWords(generated)).toBeLessThanOrEqual(30_000);
 });

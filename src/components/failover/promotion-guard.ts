@@ -10,6 +10,7 @@ import type { NodeEnv } from "../../ports/node.ts";
 export type PromotionPolicy = "wait-out" | "isolate" | "immediate";
 
 export interface PromotionGuardOptions extends Pick<NodeEnv, "clock" | "observer"> {
+  /** What a new leader does before its first write. */
   readonly policy: PromotionPolicy;
   /** The longest that a lease of an earlier leadership can last yet when a leadership begins, by this node's clock, ms. */
   readonly waitMs: number;

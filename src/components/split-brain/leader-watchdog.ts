@@ -3,6 +3,7 @@ import type { WatchdogPort } from "../../ports/watchdog.ts";
 import { isCertain, requireBoolean } from "../../ports/port-answer.ts";
 
 export interface LeaderWatchdogOptions {
+  /** Ends this process unless it is fed in time. */
   readonly watchdog: WatchdogPort;
   readonly timers: Timers;
   /** Time after the last feeding at which the watchdog ends the process. Integer ms, ≥ 4. */

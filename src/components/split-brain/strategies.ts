@@ -32,9 +32,13 @@ export interface StrategyActions {
 }
 
 export interface ResolutionStrategiesOptions {
+  /** The name of this node. */
   readonly id: NodeId;
+  /** Stops the writes of this node. */
   readonly fence: ConflictResolutionPort;
+  /** The steps of a rollback or a shutdown, which the application provides. */
   readonly actions: StrategyActions;
+  /** Remembers a safe shutdown across a restart. */
   readonly flag: ShutdownFlag;
   readonly timers: Timers;
   readonly observer: Observer;
