@@ -1,4 +1,4 @@
-// The examples of docs/reference/test-api.md, and the other forms of code that the page names.
+// The examples of docs/guides/tests.md, and the other forms of code that the page names.
 import { spawn, spawnSync } from "node:child_process";
 import { once, type EventEmitter } from "node:events";
 import { mkdirSync, readFileSync, symlinkSync } from "node:fs";
@@ -16,7 +16,7 @@ type WebSocket = EventEmitter & { send(text: string): void; close(): void };
 const WebSocket = createRequire(import.meta.url)("ws") as new (url: string) => WebSocket;
 
 const folder = testFolder();
-const snippets = snippetsOf("docs/reference/test-api.md");
+const snippets = snippetsOf("docs/guides/tests.md");
 const env = { PATH: process.env["PATH"] ?? "", NO_COLOR: "1" };
 
 beforeAll(() => {

@@ -26,7 +26,7 @@ function listMembers(type: string, { except = [] }: { except?: readonly string[]
 
 const DOCUMENTED = {
   PACK: [...listTableKeys("extend/packs.md", "key of `definePack`"), ...listMembers("Pack", { except: ["leases"] })],
-  DECODER: listTableKeys("extend/protocols.md", "key"),
+  DECODER: listTableKeys("extend/packs.md", "key"),
   FAULT: listMembers("FaultDefinition"),
   CHECKER: listMembers("Checker", { except: ["name", "invariant"] }),
   PROGRAM: listMembers("Program", { except: ["resolve", "realTls"] }),

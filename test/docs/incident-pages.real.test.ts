@@ -6,7 +6,7 @@ import { createFolder } from "../suite/folder.ts";
 import { missingLine, snippetsOf } from "./snippets.ts";
 
 const INCIDENTS = "docs/reference/incidents.md";
-const ACCEPTED = "docs/reference/accepted-results.md";
+const ACCEPTED = "docs/guides/ci.md";
 const PASS = "docs/reference/what-a-pass-means.md";
 
 const findBlock = (page: string, part: string): string =>
@@ -53,7 +53,7 @@ it("a cluster without a leader prints its promises, and stores them", async () =
     }),
   });
   expectShown((await runWarm("run kv.yaml --update --no-report")).text, INCIDENTS, "Promises:");
-  expectShown(read("kv.accepted"), ACCEPTED, "promises:");
+  expectShown(read("kv.accepted"), "docs/reference/formats.md", "promises:");
 });
 
 it("a leader that is cut from its store fails its row", async () => {
@@ -74,7 +74,7 @@ it("a leader that is cut from its store fails its row", async () => {
 
 it("a row is compared after more replicas, and not after another load or an upgrade", async () => {
   const { runWarm, edit, read, write } = createFolder({
-    "failover.yaml": findBlock("docs/guides/ci.md", "# failover.yaml"),
+    "failover.yaml": findBlock(ACCEPTED, "# failover.yaml"),
   });
   const compare = async (): Promise<string> => (await runWarm("run failover.yaml --no-report")).text;
   await runWarm("run failover.yaml --update --no-report");

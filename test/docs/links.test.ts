@@ -47,7 +47,7 @@ describe("links", () => {
   });
 
   it("of the index lead to every page", () => {
-    const listed = ["docs/README.md", "docs/reference/README.md", "docs/reference/api.md"].flatMap(linksOf);
+    const listed = ["docs/README.md", "docs/reference/api.md"].flatMap(linksOf);
     expect(pages().filter((page) => !page.endsWith("README.md") && !listed.includes(page))).toEqual([]);
   });
 });

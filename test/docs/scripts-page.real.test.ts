@@ -17,7 +17,7 @@ symlinkSync("../faultline/dist/cli/start.js", join(folder, "node_modules/.bin/fa
 writeFileSync(join(folder, "package.json"), '{ "type": "module" }\n');
 cpSync("examples/scripts", join(folder, "scripts"), { recursive: true });
 
-const snippets = ["docs/guides/tests.md", "docs/reference/test-api.md"].flatMap(snippetsOf);
+const snippets = snippetsOf("docs/guides/tests.md");
 for (const { file, text } of snippets) if (file?.includes(".test.") === true) writeFileSync(join(folder, file), text);
 
 const vitest = (...files: string[]): Ended =>
@@ -52,8 +52,8 @@ describe("the scripts of the manual", () => {
   it("has tests that pass, as do the examples of at most 25 lines", () => {
     const first = readFileSync(join(folder, "failover.test.ts"), "utf8");
     writeFileSync(join(folder, "patient.test.ts"), first.replace('"100ms"', '"2s"'));
-    const { code, text } = vitest("patient", "breaker", "requests", "properties", "steps", "scripts/");
-    expect(text).toContain("9 passed");
+    const { code, text } = vitest("patient", "breaker", "requests", "properties", "scripts/");
+    expect(text).toContain("8 passed");
     expect(code, text).toBe(0);
     for (const file of readdirSync("examples/scripts"))
       expect(readFileSync(join("examples/scripts", file), "utf8").trimEnd().split("\n").length).toBeLessThanOrEqual(25);

@@ -15,7 +15,7 @@ function expectShown({ text }: { readonly text: string }, shown: string): void {
 it.each([
   ["README.md", "never succeeded again", "table"],
   ["README.md", "got worse", "regression"],
-  ["docs/reference/regressions.md", "got worse", "regression"],
+  ["docs/guides/ci.md", "caused by", "regression"],
 ])("%s shows lines of a golden screen: %s", (page, part, screen) => {
   expectShown({ text: readText(`test/golden/screens/${screen}.txt`) }, findBlock(page, part));
 });
@@ -43,13 +43,12 @@ ${findBlock("README.md", "POST /orders")}`,
 
 it("the guide's longer election timeout makes its row worse", async () => {
   const page = "docs/guides/ci.md";
-  const reference = "docs/reference/accepted-results.md";
+  const reference = "docs/reference/formats.md";
   const { path, runWarm, edit } = createFolder({ "failover.yaml": findBlock(page, "# failover.yaml") });
   expectShown(await runWarm("run failover.yaml --update --no-report"), findBlock(page, "Commit it."));
   expectShown({ text: readText(join(path, "failover.accepted")) }, findBlock(reference, "rows:"));
   edit("failover.yaml", "300ms", "2s");
   const worse = await runWarm("run failover.yaml --no-report");
   expectShown(worse, findBlock(page, "got worse"));
-  expectShown(worse, findBlock(reference, "got worse"));
   expect(worse.code).toBe(1);
 });

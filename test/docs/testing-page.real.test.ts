@@ -13,14 +13,15 @@ installCopy(folder);
 symlinkSync(resolve("node_modules/vitest"), join(folder, "node_modules/vitest"));
 writeFileSync(join(folder, "package.json"), '{ "type": "module" }\n');
 
-const PAGES = ["docs/reference/test-api.md", "docs/guides/tests.md"];
-const snippets = ["docs/start/concepts.md", "docs/extend/ports.md", ...PAGES].flatMap(snippetsOf);
+const PAGE = "docs/guides/tests.md";
+const snippets = ["docs/start/concepts.md", "docs/extend/ports.md", PAGE].flatMap(snippetsOf);
 for (const { file, text } of snippets) if (file !== undefined) writeFileSync(join(folder, file), text);
-/** The blocks of these pages without a script, which scripts-page.real.test.ts runs. */
-const onPage = snippets.filter(({ page, text }) => PAGES.includes(page) && !/\bsimulate(Property)?\(/.test(text));
+/** The blocks of the page without a script, which scripts-page.real.test.ts runs. */
+const onPage = snippets.filter(({ page, text }) => page === PAGE && !/\bsimulate(Property)?\(/.test(text));
 const textOf = (name: string): string => onPage.find(({ file }) => file === name)?.text ?? "";
 /** The page shows what its files print, in blocks of text. */
-const shown = onPage.filter(({ language }) => language === "text").map(({ text }) => text);
+const findShown = (part: string): string =>
+  onPage.find(({ language, text }) => language === "text" && text.includes(part))!.text;
 
 interface Suite {
   readonly status: number | null;
@@ -45,7 +46,7 @@ describe("the tests of the manual", () => {
     expect(lines.length).toBeLessThanOrEqual(15);
     const { status, output } = vitest(["first.test.ts"]);
     expect(status).toBe(1);
-    expect(missingLine(output, shown[0] ?? "no text"), output).toBeUndefined();
+    expect(missingLine(output, findShown("ScenarioFailure")), output).toBeUndefined();
     // The place is the line of the reader's file.
     expect(output).toMatch(/❯ first\.test\.ts:\d+:1/);
     const [report = "none"] = /reports\/first-\w{6}-1/.exec(output) ?? [];
@@ -137,7 +138,7 @@ describe("explore", () => {
   it("prints the smallest plan as a scenario, and begins with it when it is told to", () => {
     const first = search();
     expect(first.status).toBe(1);
-    expect(missingLine(first.output, shown[1] ?? "no text"), first.output).toBeUndefined();
+    expect(missingLine(first.output, findShown("made smaller")), first.output).toBeUndefined();
     expect(first.output.match(/ {4}- \{ id: /g)).toHaveLength(1);
     const again = /FAULTLINE_EXPLORE=(\S+) npx vitest run search\.test\.ts -t survives/.exec(first.output)?.[1] ?? "";
     const second = vitest([file], { FAULTLINE_EXPLORE: again });

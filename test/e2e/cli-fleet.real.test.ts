@@ -138,10 +138,10 @@ describe("a fleet", () => {
   });
 });
 
-describe("docs/reference/config.md", () => {
+describe("docs/guides/ci.md", () => {
   it("starts a worker and a sweep as it says", async () => {
     symlinkSync(resolve("scenarios"), join(folder.path, "scenarios"));
-    const commands = snippetsOf("docs/reference/config.md")
+    const commands = snippetsOf("docs/guides/ci.md")
       .filter(({ language, text }) => language === "sh" && text.includes("--queue"))
       .flatMap(commandsOf)
       .map(({ args }) =>
