@@ -1,18 +1,16 @@
-// `npm run pack:components [FOLDER]` writes the tarball of `faultline-components`: the components for production, from the same
+// `npm run pack:components [-- FOLDER]` writes the tarball of `faultline-components`: the components for production, from the same
 // sources, without the simulator and without any dependency. Its entry points are those of `faultline/components` in package.json.
 //
-// `npm run tag:components [REPOSITORY]` commits the same files under the tag `components-vVERSION`, for `npm install git+URL#TAG`. A folder
-// of this branch would not do: npm 11 drops the `path:` of a git URL when it resolves that, and installs the top level.
+// Users commit that tarball to their project. A git URL would not do: npm 11 drops its `path:` and installs the top level, and npm 12
+// refuses git URLs by default.
 //
 // A process may therefore hold two copies of the components. They share no state through modules, apart from the elections whose watch
 // failed to start and the warnings that the process has had, and each error class has a `className` for `instanceof`.
-import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { parseArgs } from "node:util";
 import { rolldown } from "rolldown";
 import { minifySync } from "rolldown/utils";
 import { create } from "tar";
@@ -45,6 +43,8 @@ A distributed lock with fencing tokens, a circuit breaker, a hybrid logical cloc
 \`\`\`js
 import { CircuitBreaker, HlcClock, RedisLock, SplitBrainDetector, WriteFence } from "faultline-components";
 \`\`\`
+
+It also exports assertions for production code, such as \`always\`, \`agree\` and \`faultPoint\`. They do nothing in production, and a simulation checks them.
 
 The package \`faultline\` tests a service that uses them, and has their manual in \`docs/components\`.
 `;
@@ -149,7 +149,6 @@ const files = [
   ["README.md", README],
   ["LICENSE", readFileSync(join(root, "LICENSE"), "utf8")],
 ];
-const { values, positionals } = parseArgs({ options: { tag: { type: "boolean" } }, allowPositionals: true });
 const staging = mkdtempSync(join(tmpdir(), "faultline-components-"));
 try {
   const folder = join(staging, "package");
@@ -157,8 +156,7 @@ try {
     mkdirSync(dirname(join(folder, file)), { recursive: true });
     writeFileSync(join(folder, file), text);
   }
-  const target = resolve(positionals[0] ?? ".");
-  console.log(values.tag === true ? writeTag(folder, target) : await writeTarball(folder, target));
+  console.log(await writeTarball(folder, resolve(process.argv[2] ?? ".")));
 } finally {
   rmSync(staging, { recursive: true });
 }
@@ -169,14 +167,4 @@ async function writeTarball(folder, target) {
   const names = files.map(([file]) => file).toSorted();
   await create({ file: tarball, cwd: folder, prefix: "package", gzip: true, portable: true, mtime: MTIME }, names);
   return tarball;
-}
-
-/** The commit has no parent, and is made with an index of its own, so no branch or working tree changes. An existing tag is refused. */
-function writeTag(folder, repository) {
-  const tag = `components-v${version}`;
-  const env = { ...process.env, GIT_INDEX_FILE: join(staging, "index") };
-  const git = (...args) => execFileSync("git", args, { cwd: repository, env, encoding: "utf8" }).trim();
-  git("--work-tree", folder, "add", "--all", "--force");
-  git("tag", tag, git("commit-tree", "-m", `Build ${NAME} ${version}`, git("write-tree")));
-  return tag;
 }

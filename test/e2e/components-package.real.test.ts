@@ -1,7 +1,6 @@
 // The package faultline-components, installed from its tarball.
 import { cpSync, lstatSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { pathToFileURL } from "node:url";
 import { publint } from "publint";
 import ts from "typescript";
 import { beforeAll, describe, expect, it } from "vitest";
@@ -61,16 +60,12 @@ it("has exactly the exports of faultline/components and the default ports, in on
   expect(seen).toEqual({ different: [], isOneCopy: true, defaults });
 });
 
-it("installs from a git URL under the name faultline, and runs the examples that need nothing else", () => {
-  const repository = join(folder.path, "repository");
-  run(folder.path, ["git", "init", repository]);
-  const identity = { GIT_AUTHOR_NAME: "a", GIT_COMMITTER_NAME: "a", EMAIL: "a@example.com" };
-  run(repository, ["git", "commit", "--allow-empty", "--message", "Begin"], identity);
-  const tagged = run(process.cwd(), [process.execPath, "scripts/build-components.mjs", "--tag", repository], identity);
-  expect(tagged).toEqual({ code: 0, text: `components-v${version}\n` });
-  const project = emptyProject(join(folder.path, "from-git"));
-  const url = `git+${pathToFileURL(repository).href}#components-v${version}`;
-  expect(install(project, `faultline@${url}`)).toMatchObject({ code: 0 });
+it("installs from a committed tarball under the name faultline, also by npm ci, and runs the examples that need nothing else", () => {
+  const project = emptyProject(join(folder.path, "vendored"));
+  const tarball = `vendor/faultline-components-${version}.tgz`;
+  cpSync(packComponents(), join(project, tarball));
+  expect(install(project, `faultline@file:./${tarball}`)).toMatchObject({ code: 0 });
+  expect(run(project, ["npm", "ci", "--offline"])).toMatchObject({ code: 0 });
   expect(readdirSync(join(project, "node_modules"))).toEqual([".package-lock.json", "faultline"]);
 
   const covered = readdirSync("examples/components").filter(
