@@ -1,7 +1,7 @@
 // `npm run bench:tutorials [-- --pairs 2] [LOAD …]`: how many times as fast as the last release the commands of two tutorials are.
 // This checkout runs only the rows that the release has, and their verdicts must be equal.
 import assert from "node:assert/strict";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseArgs } from "node:util";
 import { snippetsOf } from "../test/docs/snippets.ts";
@@ -10,7 +10,7 @@ import { judgeRatios } from "./ratio.mjs";
 import { prepareBase } from "./release.mjs";
 
 const CLUSTER = "docs/start/test-your-cluster.md";
-const STORE = "docs/start/test-a-store.md";
+const STORE = "examples/store/README.md";
 const LOADS = {
   "cluster-red": { page: CLUSTER },
   "cluster-green": { page: CLUSTER, isFixed: true },
@@ -21,6 +21,7 @@ const LOADS = {
 
 /** Writes the files of a page. Its fix is every change of a program before its first `--update`. */
 function writeFiles(folder, { page, isFixed = false }) {
+  if (page === STORE) cpSync(dirname(page), folder, { recursive: true });
   for (const { language, text } of snippetsOf(page)) {
     if (text.includes("--update")) return;
     const [first, ...lines] = text.trimEnd().split("\n");

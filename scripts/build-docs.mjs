@@ -313,7 +313,7 @@ const INTRODUCTIONS = {
     "A point of sale that [buffers receipts](../database/receipts.md) and sends them to an `ofd`. It runs the lock, the circuit breaker and the hybrid logical clock. Sending a batch of receipts is called a sync.",
   postgres: "The [real PostgreSQL](../guides/databases.md) of your machine.",
   redis: "A [simulated Redis server](../guides/databases.md).",
-  "ryw-proxy": "An `ha-node` behind the [read-your-writes proxy](../database/proxy.md).",
+  "ryw-proxy": "An `ha-node` behind the [read-your-writes proxy](../database/replicated-database.md#the-proxy).",
   http: "Clients that [send the HTTP requests that you list](../guides/clients.md).",
   kv: "Clients that read and write shared keys, at an `ha-node` or at [a store of your own](../extend/ports.md).",
   receipts: "Clients that create receipts at a `pos-adapter`.",

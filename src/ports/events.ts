@@ -1,4 +1,4 @@
-// What the components publish on `node:diagnostics_channel`. docs/components/events.md describes each event.
+// What the components publish on `node:diagnostics_channel`. dist/reference/records.md describes each event.
 import type { Fields } from "./transport.ts";
 
 /** The name of the `node:diagnostics_channel` on which components publish their states and events. */

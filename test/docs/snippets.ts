@@ -15,16 +15,14 @@ export interface Snippet {
 
 export const INSTALL = "docs/start/install.md";
 
-/** A reader follows each of these in a folder of its own, and so does tutorials.test.ts. */
+/** A reader follows each of these in a folder of its own, and so does tutorials.real.test.ts. */
 export const TUTORIALS = [
   "docs/start/simulate-a-cluster.md",
-  "docs/start/add-components.md",
   "docs/start/test-a-worker.md",
-  "docs/start/test-your-cluster.md",
-  "docs/start/test-a-store.md",
-  "docs/start/test-a-service.md",
+  "docs/start/test-shards.md",
   "docs/start/test-a-log.md",
-  "docs/start/test-a-protocol.md",
+  "docs/start/test-your-cluster.md",
+  ...["billing", "paxos", "shop", "store"].map((name) => `examples/${name}/README.md`),
 ];
 
 /** The pages whose every block is tested. */

@@ -12,12 +12,8 @@ function expectShown({ text }: { readonly text: string }, shown: string): void {
   expect(missingLine(text, shown), text).toBeUndefined();
 }
 
-it.each([
-  ["README.md", "never succeeded again", "table"],
-  ["README.md", "got worse", "regression"],
-  ["docs/guides/ci.md", "caused by", "regression"],
-])("%s shows lines of a golden screen: %s", (page, part, screen) => {
-  expectShown({ text: readText(`test/golden/screens/${screen}.txt`) }, findBlock(page, part));
+it("the guide to CI shows lines of a golden screen", () => {
+  expectShown({ text: readText("test/golden/screens/regression.txt") }, findBlock("docs/guides/ci.md", "caused by"));
 });
 
 it("the README's cluster, which is the tutorial's, gives its table", async () => {
@@ -25,20 +21,6 @@ it("the README's cluster, which is the tutorial's, gives its table", async () =>
   const { runWarm } = createFolder({ "peer.mjs": peer, "cluster.yaml": readText("examples/election/cluster.yaml") });
   expectShown(await runWarm("run cluster.yaml --no-report"), findBlock("README.md", "the leader of n is isolated"));
   expect(findBlock("docs/start/test-your-cluster.md", "createServer")).toBe(peer);
-});
-
-it("the README's requests give a service with a port its rows", async () => {
-  const { runWarm } = createFolder({
-    "api.mjs": `import { createServer } from "node:http";
-createServer((request, response) => response.writeHead(request.url === "/orders" ? 201 : 404).end()).listen(3000);`,
-    "shop.yaml": `nodes: [{ name: api, run: ./api.mjs, restart: always }]
-incidents: { only: ["api is killed"], timings: 1 }
-${findBlock("README.md", "POST /orders")}`,
-  });
-  expect(await runWarm("run shop.yaml --no-report")).toMatchObject({
-    code: 0,
-    text: expect.stringMatching(/failed requests[^]*api is killed .* survived/),
-  });
 });
 
 it("the guide's longer election timeout makes its row worse", async () => {

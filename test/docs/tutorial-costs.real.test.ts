@@ -1,6 +1,6 @@
-// Bounds the work of the tables in both tutorials about clusters. Unlike CPU time, these counts are equal on every machine.
+// Bounds the work of the tables of the cluster's tutorial and of the store's example. Unlike CPU time, these counts are equal on every machine.
 // The bounds are a tenth above the counts.
-import { mkdirSync } from "node:fs";
+import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
@@ -14,13 +14,16 @@ const folder = testFolder();
 /** Each table takes about half a minute. */
 const LONG = { timeout: 300_000 };
 
-/** Runs the first table of a page, which is red, without its explanations. */
-async function runTable(page: string, scenario: string) {
+function writeFilesOf(page: string): void {
   mkdirSync(join(folder.path, "scenarios"), { recursive: true });
   for (const { language, text } of snippetsOf(page)) {
     const file = /^(?:#|\/\/) (\S+\.mjs|scenarios\/\S+)\n/.exec(text)?.[1];
     if (file !== undefined && language !== "diff") folder.write(file, text);
   }
+}
+
+/** Runs a red table without its explanations. */
+async function runTable(scenario: string) {
   const made: EndedSimulation[] = [];
   onTestFinished(watchSimulations({ onEnd: (simulation) => made.push(simulation) }));
   const [loaded] = await loadFile(join(folder.path, scenario));
@@ -38,7 +41,8 @@ async function runTable(page: string, scenario: string) {
 }
 
 it("the cluster's red table shares one baseline, and its failed rows share their controls", LONG, async () => {
-  const table = await runTable("docs/start/test-your-cluster.md", "scenarios/cluster.yaml");
+  writeFilesOf("docs/start/test-your-cluster.md");
+  const table = await runTable("scenarios/cluster.yaml");
   expect(table.failedRows).toBeGreaterThanOrEqual(9);
   expect(table.baselines).toBeLessThanOrEqual(1);
   expect(table.controls).toBeLessThanOrEqual(3);
@@ -47,7 +51,8 @@ it("the cluster's red table shares one baseline, and its failed rows share their
 });
 
 it("the store's red table learns its promises once", LONG, async () => {
-  const table = await runTable("docs/start/test-a-store.md", "scenarios/store.yaml");
+  cpSync("examples/store", folder.path, { recursive: true });
+  const table = await runTable("scenarios/store.yaml");
   expect(table.failedRows).toBeGreaterThanOrEqual(1);
   // The control run that fails is a row too, and its load is shorter than that of the table's baseline.
   expect(table.baselines).toBeLessThanOrEqual(2);

@@ -111,11 +111,11 @@ it("the package has the pictures of the README and of the tutorials", () => {
       join(dirname(page), path),
     ),
   );
-  expect(new Set(pictures).size).toBe(4);
+  expect(new Set(pictures).size).toBe(3);
   expect(pictures.filter((path) => !existsSync(join(folder.path, "package", path)))).toEqual([]);
 });
 
-it.each([INSTALL, ...TUTORIALS.slice(0, 3)])("%s has only commands that cmd and PowerShell run too", (page) => {
+it.each([INSTALL, ...TUTORIALS.slice(0, 4)])("%s has only commands that cmd and PowerShell run too", (page) => {
   const commands = snippetsOf(page).flatMap(({ language, text }) => (language === "sh" ? text.trim().split("\n") : []));
   const isPortable = (command: string): boolean =>
     /^(?:npm|npx|node|mkdir) [^#$&|<>*'\\]*$/.test(command.replace(/"[^"$`%]*"/g, ""));

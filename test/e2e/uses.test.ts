@@ -4,7 +4,7 @@ import { join, resolve } from "node:path";
 import { expect, it } from "vitest";
 import { loadFile } from "../../src/cli/scenario-files.ts";
 import { searchPlans } from "../../src/search/search-plans.ts";
-import { commandsOf, missingLine, snippetsOf } from "../docs/snippets.ts";
+import { commandsOf, INSTALL, missingLine, snippetsOf } from "../docs/snippets.ts";
 import { faultline, testFolder } from "./run-cli.ts";
 
 const folder = testFolder();
@@ -14,7 +14,7 @@ it("runs the README's partition scenario, and writes its timeline", () => {
   const { scripts } = JSON.parse(readFileSync("package.json", "utf8"));
   const snippets = snippetsOf("README.md");
   const commands = snippets.find(({ text }) => text.includes("npm run demo"));
-  const shown = snippets.find(({ text }) => text.includes("db1 is cut off from"));
+  const shown = snippetsOf(INSTALL).find(({ text }) => text.includes("db1 is cut off from"));
   const [first] = commandsOf({ ...commands!, text: scripts.demo });
   cpSync("scenarios/examples", join(folder.path, "scenarios/examples"), { recursive: true });
   const { code, stdout } = faultline(folder.path, first!.args);

@@ -63,6 +63,7 @@ const RELEASES = [
     search: "explore-lossy",
     merged: { groups: [{ count: 2 }] },
   },
+  { version: "0.14.0", regressionCase: "torn-desk", search: "explore-desk-torn", merged: { groups: [{ count: 1 }] } },
 ];
 
 describe.each(RELEASES)("the release $version", ({ version, regressionCase, search, merged }) => {
@@ -94,10 +95,13 @@ it.each([
   for (const row of rows) expect(stdout).toMatch(new RegExp(row));
 });
 
+const SHOP = { accepted: "sticky-shop.accepted", known: /redis fails over.*known/, rows: 4 };
+
 describe.each([
-  { version: "0.12.0", script: "steps.test.mjs" },
-  { version: "0.13.0", script: "lease.test.mjs" },
-])("the programs of $version", ({ version, script }) => {
+  { version: "0.12.0", script: "steps.test.mjs", ...SHOP },
+  { version: "0.13.0", script: "lease.test.mjs", ...SHOP },
+  { version: "0.14.0", script: "production.test.mjs", accepted: "torn-desk.accepted", known: /storms.*known/, rows: 2 },
+])("the programs of $version", ({ version, script, accepted, known, rows }) => {
   const release = join(import.meta.dirname, version);
   /** Each line of `exits.txt` has a file and its exit code at seed 1. */
   const exits = readFileSync(join(release, "programs/exits.txt"), "utf8")
@@ -121,16 +125,25 @@ describe.each([
     const args = ["run", join(release, "suites"), "--workers", "1", "--no-report"];
     const { code, stdout, stderr } = await faultlineWarm(folder.path, args);
     expect(code, stdout + stderr).toBe(0);
-    expect(stdout).toMatch(/redis fails over.*known/);
+    expect(stdout).toMatch(known);
   });
 
   it("has a stored result that does not differ from the accepted one", async () => {
-    const files = ["sticky-shop.accepted", "suite.json"].map((name) => join(release, "suites", name));
+    const files = [accepted, "suite.json"].map((name) => join(release, "suites", name));
     const { code, stdout, stderr } = await faultlineWarm(folder.path, ["diff", ...files]);
     expect(code, stdout + stderr).toBe(0);
-    expect(stdout).toContain("0 of 4 rows");
+    expect(stdout).toContain(`0 of ${rows} rows`);
   });
 });
+
+it.each(["desk-storms-storm-1.yaml", "explore/desk-torn-seed-3-assertions-hold.yaml"])(
+  "fails the finding %s of 0.14.0",
+  async (file) => {
+    const args = ["run", join(import.meta.dirname, "0.14.0/findings", file), "--no-report"];
+    const { code, stdout, stderr } = await faultlineWarm(folder.path, args);
+    expect(code, stdout + stderr).toBe(1);
+  },
+);
 
 describe.each(["0.10.0", "0.11.0"])("the suites of %s", (version) => {
   const project = testFolder();

@@ -26,6 +26,12 @@ const CLOCK_TOKENS: Record<string, object> = {
     customer: 1_799_421_598_282_104n,
     next: 1_799_421_598_222_071n,
   },
+  "0.14.0": {
+    chief: 1_799_530_955_996_007n,
+    payouts: 1_799_530_955_884_571n,
+    customer: 1_799_530_955_938_905n,
+    next: 1_799_530_955_884_572n,
+  },
 };
 /** What each kind of lock has left: its guard's name, the epoch of `chief`, the last tokens of two locks, and the next of `payouts`. */
 const STORED = [

@@ -19,12 +19,13 @@ export function findOwnSource(project: string): string | undefined {
   }
 }
 
-/** It writes only `node_modules`, where `npx faultline` looks first. */
+/** It writes only `node_modules`, where `npx faultline` looks first. npm 12 refuses git addresses without the flag. */
 export function formatOwnInstall(source = "git+URL"): string {
-  return `npm install --no-save --prefix . ${shellWord(source)}`;
+  return `npm install --no-save --allow-git=root --prefix . ${shellWord(source)}`;
 }
 
-/** The command that adds Faultline to a package.json. */
+/** The command that adds Faultline to a package.json. With npm 12, `npm ci` needs the permission too, so it goes into `.npmrc`. */
 export function formatOwnAddition(manager: PackageManager): string {
-  return `${manager} ${manager === "npm" ? "install" : "add"} -D ${manager === "yarn" ? "faultline@" : ""}git+URL`;
+  if (manager === "npm") return "npm config set allow-git=root --location=project && npm install -D git+URL";
+  return `${manager} add -D ${manager === "yarn" ? "faultline@" : ""}git+URL`;
 }

@@ -100,7 +100,7 @@ function refuseIdle(settings: LiteFSSettings, given: Readonly<Record<string, unk
   if (raftAdapter !== undefined)
     throw refuseSetting(
       "RAFT_ADAPTER",
-      "startNode has its own election. To use another one, see docs/database/guard.md.",
+      "startNode has its own election. To use another one, see docs/database/replicated-database.md#the-guard.",
     );
   if (leaderElection === "raft" && isGiven("PRIMARY_HOSTNAME"))
     throw refuseSetting("PRIMARY_HOSTNAME", `It has no effect with LEADER_ELECTION "raft": the primary is elected.`);

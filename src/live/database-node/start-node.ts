@@ -43,7 +43,7 @@ export interface StartNodeOptions {
 }
 
 /**
- * Starts a node of a replicated SQLite database from the settings of docs/database/settings.md: election, failure detector, fence, guard and, with
+ * Starts a node of a replicated SQLite database from the settings of docs/database/replicated-database.md#settings: election, failure detector, fence, guard and, with
  * `PROXY`, the read-your-writes proxy.
  *
  * Resolves when the node is the primary, or has what the primary has.

@@ -93,7 +93,7 @@ describe.runIf(IS_SUPPORTED)("init", () => {
     const folder = copyFixture("ruby");
     const { stdout, scenario } = await init(folder);
     expect(stdout).toContain("✓ notes answers GET / with 200");
-    expect(stdout).toMatch(/npm install --no-save --prefix \. git\+URL\n {2}npx faultline run\n$/);
+    expect(stdout).toMatch(/npm install --no-save --allow-git=root --prefix \. git\+URL\n {2}npx faultline run\n$/);
     expect(scenario.nodes[0]).toMatchObject({
       command: ["sh", "-c", "mkdir -p tmp/pids && bin/server $PORT"],
       ready: { exec: ["/bin/sh", "-c", "test -f tmp/pids/server.pid"] },

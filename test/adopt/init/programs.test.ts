@@ -219,7 +219,7 @@ describe.runIf(CAN_RUN_COMMANDS)("a service in another language", () => {
       [],
     );
     const workflow = readFileSync(join(folder, ".github/workflows/faultline.yml"), "utf8");
-    expect(workflow).toContain(`- run: npm install --no-save --prefix . "${resolved}"\n`);
+    expect(workflow).toContain(`- run: npm install --no-save --allow-git=root --prefix . "${resolved}"\n`);
     expect(workflow).toContain("FILL IN: install the runtime and the packages of web");
   });
 

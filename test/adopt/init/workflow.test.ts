@@ -30,7 +30,7 @@ it.each([
 it("adds no version of a registry to a package.json that lacks Faultline", async () => {
   const { workflow, stdout, folder } = await initWorkflow({ "package.json": manifest({ devDependencies: {} }) });
   expect(readFileSync(join(folder, "package.json"), "utf8")).not.toContain('"faultline":');
-  expect(stdout).toContain("so add it with npm install -D git+URL");
+  expect(stdout).toContain("so add it with npm config set allow-git=root --location=project && npm install -D git+URL");
   expect(workflow).toContain("FILL IN: add Faultline to package.json");
 });
 

@@ -1,4 +1,4 @@
-// The replica of docs/start/test-a-store.md, with its fix.
+// The replica of examples/store, with its fix.
 import { createServer } from "node:http";
 import { json } from "node:stream/consumers";
 
