@@ -59,10 +59,12 @@ function listCuts(input: ScenarioInput, course: Course): Proposal[] {
   const faults = listTestedFaults(input);
   const breaks = listBreaks(input, course).filter((time) => time > readyAt);
   const whole = START_RECORDS + countRecords(isSeenInLoad ? failedAt : Infinity);
+  const nameStarting = (time: Micros): string => nameFaults(faults.filter((fault) => of(fault).from === time));
   const propose = (cut: Span, findChance: (saving: number) => number): Proposal[] => {
     const saving = (countRecords(cut.to) - countRecords(cut.from)) / whole;
     const change = cutOut(input, course, cut);
-    const name = `cut ${nameFaults(change.removed)} before ${nameFaults(faults.filter((fault) => of(fault).from === cut.to))}`;
+    // Its misses still count when some of the faults within it have gone.
+    const name = `cut ${cut.from === readyAt ? "the start" : nameStarting(cut.from)} before ${nameStarting(cut.to)}`;
     const least = change.removed.length > 1 ? SAVING_MIN.withFaults : SAVING_MIN.withOneAtMost;
     return saving < least ? [] : [{ ...change, name, cost: 1 - saving, worth: saving * findChance(saving) }];
   };

@@ -180,8 +180,12 @@ class Contest {
     // A control tells nothing before each single fault has been tried, and it needs no more trials than those have had.
     const leastTries = Math.min(...singles.map(({ name }) => this.#countRecent(name)));
     if (!isDecided && this.#countRecent(CONTROL) < leastTries) return { name: CONTROL, removed: [], cost: 1, worth: 1 };
-    // Each miss makes it less likely that a change can keep the failure at all.
-    const price = ({ name, cost, worth }: Proposal): number => (cost * ((this.#tries.get(name) ?? 0) + 1)) / worth;
+    // Suppose that half of all changes remove something needed, and that the others keep the failure at any rate from 0 to 1. After n
+    // misses, the next trial then succeeds once in (n + 2)² times. So a system that needs its time does not spend all trials on cuts.
+    const price = ({ name, cost, worth }: Proposal): number => {
+      const odds = (this.#tries.get(name) ?? 0) + 2;
+      return (cost * odds * odds) / worth;
+    };
     return open.sort((a, b) => price(a) - price(b))[0];
   }
 
