@@ -30,7 +30,7 @@ import { describeBody, describeCall } from "./step-text.ts";
 import { findDamage, type ObservedDamage } from "./damage.ts";
 import { RelevanceRatings, lowerOf, RELEVANCE } from "./relevance.ts";
 import { cutExcerpts, noteMissingMap } from "./excerpts.ts";
-import { addInterruption, listHits, type FaultHit } from "./faults.ts";
+import { addInterruption, describeStart, listHits, type FaultHit } from "./faults.ts";
 import { LETTERS, ExplanationWording } from "./wording.ts";
 import { diagnoseEarlyRead } from "./patterns/early-read.ts";
 import { findErrorNote, diagnoseFailure, diagnosePool } from "./patterns/failure.ts";
@@ -105,6 +105,7 @@ export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Exp
     // The headline of a crash names no request.
     ...(error === undefined ? sentences : [...wording.introduce(sentences), ...sentences, ...namePackage(error)]),
     ...aside,
+    ...describeUnneeded(run, violation),
     ...noteMissingMap(rows, origins.sources),
   ].map(shortenUuids);
   const remedy = overlap === undefined ? findRemedy(diagnosis) : TWO_LEADERS_REMEDY;
@@ -126,6 +127,15 @@ export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Exp
     ...(remedy !== undefined && { remedy }),
     ...(!disclosure.isBare && result.explanation?.contrast && { contrast: result.explanation.contrast }),
   };
+}
+
+function describeUnneeded(run: ExplainedLog, { time }: Violation): string[] {
+  const faults = run.result.faults.filter(
+    ({ isNeeded, touched, startedAt }) => isNeeded === false && touched > 0 && startedAt <= time,
+  );
+  if (faults.length > CONTEXT_HITS_MAX) return [`The failure also happens without ${faults.length} of the faults.`];
+  const sentences = [...new Set(faults.map((fault) => `${describeStart(fault, run)}.`))];
+  return faults.length === 0 ? [] : [`Not needed for the failure: ${sentences.join(" ")}`];
 }
 
 /** A sentence, if the innermost frame of an error lies in a package. */

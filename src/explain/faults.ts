@@ -8,7 +8,6 @@ import { findEnd } from "./requests.ts";
 
 export interface FaultHit {
   readonly fault: FaultOutcome;
-  /** The first sentence of its line in the story, without the call and the full stop. */
   readonly sentence: string;
   readonly record: RecordId;
   readonly origin: FaultOrigin | undefined;
@@ -35,8 +34,7 @@ export function listHits(run: { result: RunResult; log: RequestLog; origins: Ori
     const origin = origins.faults.find((one) => one.fault === fault.id);
     const request = log.requests[origin?.task ?? -1];
     const record = log.faultStarts.get(fault.id) ?? -1;
-    const line = result.story.find((one) => one.record === record)?.text ?? `The fault ${fault.id} starts`;
-    const sentence = line.replace(/(, (right before|right after|when) |; clients |\. |\.$).*/s, "");
+    const sentence = describeStart(fault, run);
     const isBefore = (fault.spec as { readonly at?: { readonly before?: string } }).at?.before !== undefined;
     const same = log.calls.filter(
       (step) =>
@@ -49,6 +47,12 @@ export function listHits(run: { result: RunResult; log: RequestLog; origins: Ori
       : same.findLast(({ time }) => time <= fault.startedAt);
     return { fault, sentence, record, origin, isBefore, call, request };
   });
+}
+
+/** The first sentence of a fault's line in the story, without the call and the full stop. */
+export function describeStart({ id }: FaultOutcome, { result, log }: { result: RunResult; log: RequestLog }): string {
+  const line = result.story.find(({ record }) => record === log.faultStarts.get(id))?.text ?? `The fault ${id} starts`;
+  return line.replace(/(, (right before|right after|when) |; clients |\. |\.$).*/s, "");
 }
 
 /** True if the fault started at a step of the request, or at the call that the request answers. */

@@ -115,7 +115,7 @@ it("gives each of two faults at one call its own sentence, and calls no new requ
     { kind: "pause", node: "callee", at, for: "50ms" },
   ];
   const { screen } = await explain("pay/1", { faults, checks: [{ never: { request: "failed" } }] });
-  expect(screen).toMatch(/not shown to be a cause: db is paused\.[^]*api is paused +for 4 s/);
+  expect(screen).toMatch(/Not needed for the failure: db is paused\.[^]*api is paused +for 4 s/);
   expect(screen).not.toContain("retry");
 });
 
