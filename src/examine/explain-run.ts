@@ -253,12 +253,12 @@ async function addOrigins(
 async function readCode(
   run: { readonly result: RunResult; readonly trace: Trace },
   { runs }: Related,
-): Promise<Pick<Origins, "variables" | "facts">> {
-  const { findSubject, listFacts } = await import("../explain/causes/list-facts.ts");
+): Promise<Pick<Origins, "variables" | "facts" | "relays">> {
+  const { findSubject, readSteps } = await import("../explain/causes/list-facts.ts");
   const subject = findSubject(run);
   const { variables, steps } = (await runs.readCode(subject)) ?? {};
-  const facts = subject && steps ? listFacts(subject, steps, variables) : [];
-  return { ...(variables && { variables }), ...(facts.length > 0 && { facts }) };
+  const { facts = [], relays = [] } = subject && steps ? readSteps(subject, steps, variables) : {};
+  return { ...(variables && { variables }), ...(facts.length > 0 && { facts }), ...(relays.length > 0 && { relays }) };
 }
 
 function load(input: unknown, catalog: Catalog): LoadedScenario | undefined {

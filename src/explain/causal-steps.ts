@@ -4,7 +4,7 @@ import { decodeRecords, findSecrets } from "../catalog/find-secrets.ts";
 import type { Contribution } from "../results/run-account.ts";
 import type { ContextLine } from "../results/cluster-explanation.ts";
 import { whySlice } from "../results/why/slice.ts";
-import type { WhyRecord, WhyRole } from "../results/why/why-slice.ts";
+import type { WhyRecord } from "../results/why/why-slice.ts";
 import { decodeRecord, truncate, type Decoder } from "../trace/decoder.ts";
 import type { TraceRecord } from "../trace/record.ts";
 import { recordText } from "../trace/text-trace.ts";
@@ -12,7 +12,7 @@ import type { Trace } from "../trace/trace.ts";
 import type { FailedRun } from "./failed-run.ts";
 
 /** Number of records that get a step, for each role; the page has the rest. */
-const SHOWN: Readonly<Record<WhyRole, number>> = { fault: 2, missing: 2, decisive: 3, cause: 0 };
+const SHOWN = { fault: 2, missing: 2, decisive: 3 };
 const TEXT_MAX = 72;
 
 export function listCausalSteps({ result, trace, account }: FailedRun): Contribution | undefined {
@@ -48,10 +48,8 @@ function isEndOfEventLoop(record: TraceRecord): boolean {
 }
 
 /** The last record of a role. For a fault it is the start record. The violation itself is printed above. */
-function lastOf(records: readonly WhyRecord[], role: WhyRole, violating: number): readonly WhyRecord[] {
-  const count = SHOWN[role];
-  const all = records.filter((one) => one.role === role && one.index !== violating);
-  return count === 0 ? [] : all.slice(-count);
+function lastOf(records: readonly WhyRecord[], role: keyof typeof SHOWN, violating: number): readonly WhyRecord[] {
+  return records.filter((one) => one.role === role && one.index !== violating).slice(-SHOWN[role]);
 }
 
 /** A message as its ends read it. The reason of a loss stands beside it already. */

@@ -130,6 +130,14 @@ export interface CodeFact {
   readonly isDecision?: true;
 }
 
+export interface Relay {
+  /** The message to the client. */
+  readonly answer: RecordId;
+  /** The arrival at the node that has served the operation, and that node's answer. */
+  readonly request: RecordId;
+  readonly reply: RecordId;
+}
+
 export interface Origins {
   readonly schema: typeof ORIGINS_VERSION;
   /** Of the run that they belong to. */
@@ -152,6 +160,8 @@ export interface Origins {
   readonly variables?: VariableLog;
   /** Of a failure: what the steps of the code say about it, the most telling first. */
   readonly facts?: readonly CodeFact[];
+  /** Of a failure: those of its operations that the asked node has only passed on. */
+  readonly relays?: readonly Relay[];
   /** The text of each file that a stack names. */
   readonly sources: Readonly<Record<string, string>>;
 }

@@ -3,9 +3,9 @@ import { formatSeconds } from "../../text/units.ts";
 import type { CodeFact } from "../../trace/origins.ts";
 import type { Micros } from "../../trace/record.ts";
 import { Holds, type Step } from "../../trace/steps.ts";
-import type { VariableChange, VariableLog } from "../../trace/variables.ts";
+import type { VariableChange } from "../../trace/variables.ts";
 import type { StepReader } from "./step-reader.ts";
-import type { Operation, Subject } from "./subject.ts";
+import type { Operation, ReadSubject } from "./subject.ts";
 import { isOfLeadership } from "./takeovers.ts";
 
 /** Earlier gaps that make a rhythm. */
@@ -21,7 +21,7 @@ const VARIABLES_MAX = 2;
 export function findOutdated(
   reader: StepReader,
   operation: Operation,
-  { faultStarts, write, variables }: Subject & { readonly variables: VariableLog | undefined },
+  { faultStarts, write, variables }: ReadSubject,
 ): CodeFact[] {
   const deciders = reader.listDeciders(operation);
   const steps = reader.listOperation(operation).filter(({ life }) => deciders.includes(life.node));
@@ -34,7 +34,7 @@ export function findOutdated(
     (read) =>
       read.set?.path !== undefined &&
       read.set.record < operation.since &&
-      (read.set.holds & (Holds.lost | Holds.shown | Holds.key)) === 0 &&
+      ((read.holds | read.set.holds) & (Holds.lost | Holds.shown | Holds.key)) === 0 &&
       findTest(read) !== undefined,
   );
   const isOvertaken = ({ set, life, time, value }: Step): boolean => {
@@ -47,7 +47,7 @@ export function findOutdated(
     // A node that only steps down, or catches up with a term, has overtaken nobody.
     const isAhead = ({ value: other }: VariableChange): boolean =>
       typeof other === "number" ? other !== Number(value) : !/^(false|follower|backup)$/i.test(String(other));
-    return isOfLeadership(path) && variables?.paths[path]?.filter(isLater).some(isAhead) === true;
+    return isOfLeadership(path) && variables.paths[path]?.filter(isLater).some(isAhead) === true;
   };
   const read =
     old.findLast(isOvertaken) ??

@@ -50,19 +50,19 @@ export class StepReader {
 
   /** `at < newest is true (newest = 12)` */
   describeTest(test: Step): string {
-    const inside = this.listInside(test);
+    // The step of `map.has(key)` has the entry, which is not what that call returns.
+    const shown = this.listInside(test).filter(({ kind, place }) => kind === "read" && !place.text.includes(".has("));
     // A condition that is only a variable has that value, such as "", and is no boolean.
-    const whole = inside.find(({ kind, place }) => kind === "read" && place.text === test.place.text);
+    const whole = shown.find(({ place }) => place.text === test.place.text);
     const outcome =
       (whole && this.log.show(whole)) ??
       (/^[\w.#?]+$/.test(test.place.text) ? (test.value === true ? "truthy" : "falsy") : String(test.value));
-    const values = inside.flatMap((read) => {
-      const isNews = read.kind === "read" && read.call === test.call && read.place.text !== test.place.text;
-      const value = isNews ? this.log.show(read) : undefined;
+    const values = shown.flatMap((read) => {
+      const value = read.call === test.call && read.place.text !== test.place.text ? this.log.show(read) : undefined;
       return value === undefined ? [] : `${read.place.text} = ${value}`;
     });
-    const shown = [...new Set(values)].slice(0, VALUES_MAX);
-    return `${test.place.text} is ${outcome}${shown.length > 0 ? ` (${shown.join(", ")})` : ""}`;
+    const first = [...new Set(values)].slice(0, VALUES_MAX);
+    return `${test.place.text} is ${outcome}${first.length > 0 ? ` (${first.join(", ")})` : ""}`;
   }
 
   /**

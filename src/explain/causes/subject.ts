@@ -5,6 +5,7 @@ import type { Violation } from "../../results/verdict.ts";
 import type { Micros, RecordId, TraceRecord } from "../../trace/record.ts";
 import type { Inquiry } from "../../trace/steps.ts";
 import type { Trace } from "../../trace/trace.ts";
+import type { VariableLog } from "../../trace/variables.ts";
 
 /** Records before an answer in which its request is sought. */
 const RECORDS_MAX = 20_000;
@@ -31,6 +32,11 @@ export interface Subject extends Inquiry {
   readonly wrong: readonly Operation[];
   /** The write whose effect is missing or repeated. */
   readonly write: Operation | undefined;
+}
+
+/** After the run that records the steps. */
+export interface ReadSubject extends Subject {
+  readonly variables: VariableLog;
 }
 
 interface Breach extends Partial<Pick<Inquiry, "key" | "lost" | "shown">> {

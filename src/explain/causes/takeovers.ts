@@ -21,7 +21,11 @@ type Change = VariableChange & { readonly path: string };
 
 /** True for a variable that says who leads or owns something, or for how long. */
 export function isOfLeadership(path: string): boolean {
-  return [ROLE, TERM, /\b(leases?|leads)\b/].some((pattern) => pattern.test(nameField(path)));
+  return isLease(path) || [ROLE, TERM, /\bleads\b/].some((pattern) => pattern.test(nameField(path)));
+}
+
+export function isLease(path: string): boolean {
+  return /\bleases?\b/.test(nameField(path));
 }
 
 /** `is leader` for `nodes>3.isLeader`. The number of a configuration is its epoch. */
@@ -77,7 +81,7 @@ export function listTakeovers(
 }
 
 /** A new entry of a log has a term too, but replaces none. */
-function isNews({ value, time, isInitial }: VariableChange, all: readonly VariableChange[]): boolean {
+export function isNews({ value, time, isInitial }: VariableChange, all: readonly VariableChange[]): boolean {
   const isPlain = isInitial !== true && value !== null && value !== OBJECT_TEXT && !isLabel(value);
   return isPlain && all.some((earlier) => earlier.time < time && earlier.value !== null && earlier.value !== value);
 }

@@ -8,7 +8,7 @@ import type { TraceRecord } from "../../trace/record.ts";
 import { Holds, type Life, type Step } from "../../trace/steps.ts";
 import { hasToken, readText } from "../cluster/value-search.ts";
 import type { StepReader } from "./step-reader.ts";
-import type { Operation, Subject } from "./subject.ts";
+import type { Operation, ReadSubject } from "./subject.ts";
 import { isOfLeadership } from "./takeovers.ts";
 
 export interface TrailFacts {
@@ -22,7 +22,7 @@ export interface TrailFacts {
 
 export class Trail {
   readonly #reader: StepReader;
-  readonly #subject: Subject;
+  readonly #subject: ReadSubject;
   /** The steps of the wrong answer, and those before it that held the value. */
   readonly #asking: readonly Step[];
   readonly #seen: readonly Step[];
@@ -30,19 +30,19 @@ export class Trail {
   readonly #bit: number;
   readonly #value: string;
 
-  constructor(reader: StepReader, subject: Subject, wrong: Operation) {
+  constructor(reader: StepReader, subject: ReadSubject, wrong: Operation) {
     this.#reader = reader;
     this.#subject = subject;
     this.#bit = subject.lost === undefined ? Holds.key : Holds.lost;
     this.#value = subject.lost ?? `the change of ${subject.key ?? "the entry"}`;
     this.#asking = reader.listOperation(wrong);
     const bits = this.#bit | Holds.shown;
-    // A client that asks for the value has it in its request, and brings it nowhere.
+    // A client that asks for the value has it in its request, and brings it nowhere. Neither does the node that has passed the write on.
     this.#seen = reader.log.steps.filter(
       (step) =>
         step.record < wrong.since &&
         (step.holds | (step.held ?? 0)) & bits &&
-        (isStored(step) || !this.#isOfClient(step)),
+        (isStored(step) || (step.record >= (subject.write?.since ?? 0) && !this.#isOfClient(step))),
     );
   }
 
@@ -62,7 +62,9 @@ export class Trail {
     }
     const stories = [...asked].map((life) => this.#findEnd(life)).filter(({ length }) => length > 0);
     const [earliest = []] = stories.sort(([a], [b]) => (a?.time ?? 0) - (b?.time ?? 0));
-    const ends = earliest.length > 0 ? earliest : [...asked].flatMap((life) => this.#findReturn(life));
+    // An older value does no damage on a node that has never seen the newer one.
+    const knowing = [...asked].filter(({ node }) => this.#seen.some((step) => this.#has(step, node)));
+    const ends = earliest.length > 0 ? earliest : knowing.flatMap((life) => this.#findReturn(life));
     const minority = this.#countMinority();
     const isAlone = minority === 1 && this.#subject.checker !== PROMISE_WORDS.agree.rule;
     const alone = isAlone ? findLoneAcknowledgement(this.#reader, this.#subject, ends[0]?.time ?? 0) : [];
@@ -229,16 +231,29 @@ export class Trail {
   }
 }
 
-/** The function that had the value stored, for a write that no other node had seen until it was lost. */
-function findLoneAcknowledgement(reader: StepReader, { write, lost }: Subject, until: number): CodeFact[] {
+/** The function that had the value stored, for a write that no other node had seen until it was lost, although a copy was due. */
+function findLoneAcknowledgement(reader: StepReader, subject: ReadSubject, until: number): CodeFact[] {
+  const { write, lost } = subject;
   const own = reader.log.steps.filter(({ holds }) => holds & Holds.lost);
   const store = own.find(isStored);
   if (store === undefined || own.some((step) => step.life.node !== write?.answer.node && step.time < until)) return [];
+  if (!own.some((step) => isStored(step) && isReplicated(reader.log.showPath(step) ?? "", step.time, subject)))
+    return [];
   const callers = reader.listCallers(store);
   // The file of the store is mostly that of a log or a table, which knows nothing of other nodes.
   const caller = callers.find(({ place }) => place.file !== store.place.file) ?? callers[0];
   const words = `acknowledges ${lost} before any other node has seen it`;
   return [{ ...reader.tell(caller ?? store, words), isAside: true }];
+}
+
+/** True if most of the earlier values in that variable's collection were on several nodes. A migration copies only the last ones. */
+function isReplicated(path: string, until: number, { variables }: ReadSubject): boolean {
+  const entries = Object.entries(variables.paths)
+    .filter(([other]) => nameRoot(other) === nameRoot(path))
+    .flatMap(([other, changes]) => changes.map((change) => ({ ...change, entry: `${other} ${change.value}` })))
+    .filter(({ time, isInitial, value }) => time < until && isInitial !== true && value !== null);
+  const holders = [...Map.groupBy(entries, ({ entry }) => entry).values()];
+  return 2 * holders.filter((same) => same.some(({ node }) => node !== same[0]?.node)).length > holders.length;
 }
 
 function isStored({ kind, path }: Step): boolean {

@@ -6,7 +6,7 @@ import type { AccountStep } from "../../results/cluster-explanation.ts";
 import type { Violation } from "../../results/verdict.ts";
 import type { DeliveredRecord, PointRecord, RecordId, SentRecord } from "../../trace/record.ts";
 import { findLastRecord } from "../causes/subject.ts";
-import { momentOf, type ClusterRun } from "./cluster-run.ts";
+import { createEventStep, momentOf, type ClusterRun } from "./cluster-run.ts";
 import type { ClusterCore } from "./core.ts";
 import { describeReceipt, findHandled, listHandled } from "./decisions.ts";
 import { nameMessage, quoteContent } from "./message-names.ts";
@@ -97,15 +97,13 @@ function describeParting(
     // What a node has said itself shows best what it knew.
     const own = known.findLast(({ kind }) => kind === "sent") ?? known.at(-1);
     if (own === undefined) continue;
-    const at = momentOf(own);
-    const earlier: AccountStep =
+    const earlier =
       own.kind === "delivered"
         ? describeReceipt(own, run, { token: rival.token })
-        : {
-            ...at,
+        : createEventStep(own.node, momentOf(own), {
             text: `${own.node} sends ${quoteContent(own, run, rival.token)} to ${own.to}.`,
-            marks: [{ type: "event", node: own.node, at, text: `sends ${nameMessage(own, run)}` }],
-          };
+            label: `sends ${nameMessage(own, run)}`,
+          });
     const action = `sends ${quoteContent(next, run, report.token)}, although it knew the value ${rival.token}`;
     return [earlier, describeReceipt(delivery, run, { action, token: report.token })];
   }

@@ -8,10 +8,12 @@ import type { SentRecord, StateRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { listWords } from "../../text/words.ts";
 import type { CallStep } from "../request-log.ts";
+import { readWhole } from "../requests.ts";
 import { describeCall } from "../step-text.ts";
 import type { ClusterCore, CodeReference } from "./core.ts";
-import { carriesData, momentOf, type ClusterRun, type Transfer } from "./cluster-run.ts";
+import { carriesData, markTransfer, momentOf, type ClusterRun, type Transfer } from "./cluster-run.ts";
 import { fact } from "./evidence.ts";
+import { hasToken, hasWord } from "./value-search.ts";
 
 export interface Exchange {
   readonly steps: readonly AccountStep[];
@@ -48,26 +50,22 @@ export function findRepeatedCall(
       request.isHandshake !== true &&
       request.isRead !== true,
   );
-  const pairs = [
-    ...Map.groupBy(between, ({ call }) => `${call.from} ${call.to} ${readRequest(call)}`).values(),
-  ].flatMap((same) => {
-    const [first, second] = same;
-    if (first === undefined || second === undefined) return [];
-    // A heartbeat is the same each time, and is answered each time.
-    const isRetry = same
-      .slice(0, -1)
-      .every(({ call }) => call.returned === undefined || call.answered?.outcome !== "ok");
-    const isWithin = ({ call: { received } }: CallStep): boolean =>
-      (received?.record ?? -1) >= period.from.record && (received?.record ?? Infinity) <= period.to.record;
-    const hasToken =
-      token === undefined ||
-      readRequest(first.call)
-        .split(/[^\w.-]+/)
-        .includes(token);
-    return isRetry && first.call.returned === undefined && isWithin(first) && isWithin(second) && hasToken
-      ? [{ first, second }]
-      : [];
-  });
+  const pairs = [...Map.groupBy(between, ({ call }) => `${call.from} ${call.to} ${readWhole(call)}`).values()].flatMap(
+    (same) => {
+      const [first, second] = same;
+      if (first === undefined || second === undefined) return [];
+      // A heartbeat is the same each time, and is answered each time.
+      const isRetry = same
+        .slice(0, -1)
+        .every(({ call }) => call.returned === undefined || call.answered?.outcome !== "ok");
+      const isWithin = ({ call: { received } }: CallStep): boolean =>
+        (received?.record ?? -1) >= period.from.record && (received?.record ?? Infinity) <= period.to.record;
+      const hasValue = token === undefined || hasWord(readWhole(first.call), token);
+      return isRetry && first.call.returned === undefined && isWithin(first) && isWithin(second) && hasValue
+        ? [{ first, second }]
+        : [];
+    },
+  );
   const pair = pairs.sort((a, b) => a.second.record - b.second.record).at(-1);
   if (pair === undefined) return undefined;
   const { from, to } = pair.first.call;
@@ -98,11 +96,7 @@ export function findResentValue(
   const own = run.listTransfers(period.from.record, period.to.record).filter(({ sent }) => sent.node === node);
   const readData = ({ sent }: Transfer): string =>
     typeof sent.message["data"] === "string" ? sent.message["data"] : "";
-  const first = own.find((transfer) =>
-    readData(transfer)
-      .split(/[^\w.-]+/)
-      .includes(token),
-  );
+  const first = own.find((transfer) => readData(transfer) !== "" && hasToken(transfer.sent, token));
   if (first === undefined || first.sent.time > period.from.time + PASSING) return undefined;
   const later = own.filter((one) => one.sent.id > since.record && one !== first && readData(one) === readData(first));
   const isSameSegment = ({ sent }: Transfer): boolean =>
@@ -134,10 +128,6 @@ function findReset({ trace }: ClusterRun, segment: SentRecord, { from, to }: Per
     if (record.from === segment.to && record.message["dport"] === segment.message["sport"]) return momentOf(record);
   }
   return undefined;
-}
-
-function readRequest({ request }: Call): string {
-  return request.field?.("") ?? request.operation;
 }
 
 function markCall({ from: sender, to: node, sent, received = sent }: Call, text: string): MessageMark {
@@ -225,9 +215,4 @@ function readShape({ type, message: { data } }: SentRecord): string {
   if (typeof data !== "string") return type;
   // The method and the path of a request say more than its first word.
   return /^[A-Z]{3,7} \/[A-Za-z/_-]*/.exec(data)?.[0] ?? findMessageShape(data);
-}
-
-function markTransfer({ sent, end }: Transfer, text: string): MessageMark {
-  const period = { from: momentOf(sent), to: momentOf(end ?? sent) };
-  return { type: "message", sender: sent.node, node: sent.to, ...period, fate: "delivered", text };
 }

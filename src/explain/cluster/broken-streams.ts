@@ -6,13 +6,13 @@ import { findRunCatalog } from "../../catalog/catalog.ts";
 import { decodeRecords } from "../../catalog/find-secrets.ts";
 import { MessageTracker, type SentMessage } from "../../trace/calls/message-tracker.ts";
 import { describeMessage } from "../../trace/calls/message.ts";
-import type { AccountStep, EventMark, MessageMark } from "../../results/cluster-explanation.ts";
+import type { AccountStep, MessageMark } from "../../results/cluster-explanation.ts";
 import { replayTrace, type TraceListener } from "../../trace/listeners.ts";
 import { listCausingFaults } from "../../results/why/fault-effects.ts";
 import type { SentRecord, TraceRecord } from "../../trace/record.ts";
 import type { Violation } from "../../results/verdict.ts";
 import { listWords } from "../../text/words.ts";
-import { momentOf, type ClusterRun } from "./cluster-run.ts";
+import { createEventStep, momentOf, type ClusterRun } from "./cluster-run.ts";
 import { quoteMessage } from "./message-names.ts";
 
 /** A word with a digit, such as `order-17`. A bare small number would be found in any message. */
@@ -85,8 +85,8 @@ function describeUnsent(named: readonly NamedId[], earlier: readonly Carried[]):
     const isAlike = (other: string): boolean => other !== node && toForm(other) === toForm(id);
     const alike = earlier.find((one) => one.from === node && findIds(one).some(isAlike));
     if (alike === undefined) continue;
-    const mark: EventMark = { type: "event", node, at: momentOf(record), text: `${alike.name} is not sent` };
-    return [{ ...mark.at, text: `No ${alike.name} with ${id} ever leaves ${node}.`, marks: [mark] }];
+    const text = `No ${alike.name} with ${id} ever leaves ${node}.`;
+    return [createEventStep(node, momentOf(record), { text, label: `${alike.name} is not sent` })];
   }
   return [];
 }
@@ -191,9 +191,8 @@ function describeOverlap(connections: readonly Connection[], { message, node }: 
     const end = old.ends.find((one) => one.node === server);
     if (current === undefined || end === undefined || old.opened.id >= current.opened.id) continue;
     if (end.id < current.opened.id || end.id > message.sent.record) continue;
-    const mark: EventMark = { type: "event", node: server, at: momentOf(end), text: "closes an old connection" };
     const text = `${server} closes its old connection to ${node}, which has already connected again.`;
-    return { ...mark.at, text, marks: [mark] };
+    return createEventStep(server, momentOf(end), { text, label: "closes an old connection" });
   }
   return undefined;
 }

@@ -1,7 +1,7 @@
 // The records of a run, sorted into what an explanation of a cluster asks for: its members, their states, disks and messages.
 import { findRunCatalog } from "../../catalog/catalog.ts";
 import { Topology } from "../../topology/topology.ts";
-import type { Moment, Period } from "../../results/cluster-explanation.ts";
+import type { AccountStep, MessageMark, Moment, Period } from "../../results/cluster-explanation.ts";
 import { Column, Kind, KIND_MASK } from "../../trace/column.ts";
 import { isCleanExit, isProcessRecord } from "../../trace/process-ends.ts";
 import type {
@@ -279,4 +279,19 @@ export function carriesData({ type, message }: Pick<SentRecord, "type" | "messag
 
 export function momentOf({ time, id }: { readonly time: number; readonly id: RecordId }): Moment {
   return { time, record: id };
+}
+
+/** A step whose only mark is one event on a node. */
+export function createEventStep(
+  node: string,
+  at: Moment,
+  { text, label }: Record<"text" | "label", string>,
+): AccountStep {
+  return { ...at, text, marks: [{ type: "event", node, at, text: label }] };
+}
+
+export function markTransfer({ sent, end }: Transfer, text: string): MessageMark {
+  const period = { from: momentOf(sent), to: momentOf(end ?? sent) };
+  const fate = end?.kind === "dropped" ? "dropped" : "delivered";
+  return { type: "message", sender: sent.node, node: sent.to, ...period, fate, text };
 }

@@ -6,7 +6,7 @@ import { isCleanExit, isOwnEnd, isProcessRecord, isStart } from "../../trace/pro
 import type { StateRecord, TraceRecord } from "../../trace/record.ts";
 import { maskSecrets } from "../../text/secrets/masks.ts";
 import { formatLength } from "../diagnosis.ts";
-import { momentOf, type ClusterRun } from "./cluster-run.ts";
+import { createEventStep, momentOf, type ClusterRun } from "./cluster-run.ts";
 
 /** The characters at the end of a crash's message by which its line is found. */
 const CRASH_WORDS = 16;
@@ -34,9 +34,8 @@ export function describeEarlierCrash(end: TraceRecord, run: ClusterRun): Account
   if (!isCrash(end) || !run.members.includes(end.node) || earlier === undefined) return [];
   const message = readError(earlier, run);
   const quote = message === undefined ? "" : ` with "${truncateWords(maskSecrets(message), MESSAGE_MAX)}"`;
-  const at = momentOf(earlier);
   const text = `${end.node} crashes${quote}, ${formatLength(end.time - earlier.time)} before its next crash.`;
-  return [{ ...at, text, marks: [{ type: "event", node: end.node, at, text: "crashes" }] }];
+  return [createEventStep(end.node, momentOf(earlier), { text, label: "crashes" })];
 }
 
 function isCrash(record: TraceRecord): boolean {

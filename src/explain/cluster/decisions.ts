@@ -1,16 +1,16 @@
 // The messages on which nodes acted. A record names its cause, so these follow from walking back.
-import type { AccountStep, MessageMark } from "../../results/cluster-explanation.ts";
+import type { AccountStep } from "../../results/cluster-explanation.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import type { DeliveredRecord, RecordId, SentRecord } from "../../trace/record.ts";
-import { carriesData, momentOf, type ClusterRun } from "./cluster-run.ts";
+import { carriesData, markTransfer, type ClusterRun } from "./cluster-run.ts";
 import { nameMessage, quoteContent } from "./message-names.ts";
 import { readText } from "./value-search.ts";
 
 /** Records between an action and a message that still count as the handling of that message. */
 const HOPS_MAX = 24;
 /** The handling of a message may wait so long for a timer, µs. */
-const HANDLING_US = 10_000;
+export const HANDLING_US = 10_000;
 
 /** The messages whose handling led to a record without a timer in between, the nearest first. */
 export function listHandled(run: ClusterRun, record: RecordId): DeliveredRecord[] {
@@ -58,15 +58,7 @@ export function describeReceipt(
   { action, token, since }: { readonly action?: string; readonly token?: string; readonly since?: RecordId } = {},
 ): AccountStep {
   const sent = run.trace.record(delivery.sent) as SentRecord;
-  const mark: MessageMark = {
-    type: "message",
-    sender: sent.node,
-    node: delivery.node,
-    from: momentOf(sent),
-    to: momentOf(delivery),
-    fate: "delivered",
-    text: `receives ${nameMessage(delivery, run)}`,
-  };
+  const mark = markTransfer({ sent, end: delivery }, `receives ${nameMessage(delivery, run)}`);
   const again = isSecondCopy(delivery, run, since) ? " a second time" : "";
   const age = run.isCause(delivery.id) ? `, which was sent at ${formatSeconds(sent.time)}` : "";
   const content = quoteContent(delivery, run, token);

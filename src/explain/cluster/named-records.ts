@@ -20,7 +20,7 @@ import { describeEarlierCrash } from "./crashes.ts";
 import { describeReceipt, findHandled } from "./decisions.ts";
 import { quoteContent } from "./message-names.ts";
 import { describePointEvent } from "./point-words.ts";
-import { describeLength, findOverlap, listTenures, type ContestedState } from "./roles.ts";
+import { describeLength, findOverlap, listTenures, markConflict, type ContestedState } from "./roles.ts";
 
 /** Records beside the violating one that get a step. */
 const RELATED_MAX = 3;
@@ -224,10 +224,8 @@ function findConflict(
     const overlap = one && other && findOverlap(one, other);
     if (one === undefined || other === undefined || overlap === undefined) continue;
     const words = nameState(record);
-    const both = [one.node, other.node];
-    const text = `${listWords(both)}, ${describeLength(overlap, run)}`;
     const name = key === "fence" && value === "open" ? "both may write" : `both ${words}`;
-    return { state: { key, value }, words, mark: { type: "conflict", nodes: both, ...overlap, name, text } };
+    return { state: { key, value }, words, mark: markConflict(overlap, run, { nodes: [one.node, other.node], name }) };
   }
   return undefined;
 }

@@ -24,7 +24,11 @@ export function findClusterRemedy(
   if (checker === NO_SPLIT_BRAIN || (hasTwoLeaders && !checker.startsWith("nodes-"))) return TWO_LEADERS;
   if (violation.anomaly?.kind === "took-effect-twice" && core.missers !== undefined) return REPEATED;
   const cited = new Set(steps.flatMap(({ evidence }) => evidence?.records ?? []));
+  // Bytes that a node loses although it has synced the write are those of a later step, such as a snapshot.
   const hasLostFile = (node: string): boolean =>
-    run.diskOf(node).some(({ name, id }) => name === "disk.lost" && cited.has(id));
+    run.diskOf(node).some(({ name, id, fields }) => {
+      const wasSaved = fields["what"] === "bytes" && core.contest && run.hasSynced(node, core.contest.write);
+      return name === "disk.lost" && cited.has(id) && wasSaved !== true;
+    });
   return core.contest?.unsaved === undefined && [...core.holders.keys()].some(hasLostFile) ? UNSYNCED : undefined;
 }

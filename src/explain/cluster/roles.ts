@@ -3,7 +3,6 @@ import {
   byMoment,
   type AccountStep,
   type ConflictMark,
-  type EventMark,
   type LaneBand,
   type Mark,
   type Moment,
@@ -14,7 +13,7 @@ import { listTwoLeaders } from "./two-leaders.ts";
 import { isProcessRecord } from "../../trace/process-ends.ts";
 import { listWords, shorten } from "../../text/words.ts";
 import { formatLength } from "../diagnosis.ts";
-import { momentOf, type ClusterRun } from "./cluster-run.ts";
+import { createEventStep, momentOf, type ClusterRun } from "./cluster-run.ts";
 import { fact, inference } from "./evidence.ts";
 import { findAnnouncement, quoteLine } from "./printed-lines.ts";
 import { RECENT } from "../../topology/leadership.ts";
@@ -189,15 +188,16 @@ export function describeTwoWriters(
   const { nodes } = overlap;
   const period = { from: run.findMoment(overlap.from), to: run.findMoment(overlap.to) };
   const length = describeLength(period, run);
-  const mark: ConflictMark = {
-    type: "conflict",
-    nodes,
-    ...period,
-    name: "two leaders",
-    text: `${listWords(nodes)}, ${length}`,
-  };
   const text = `${listWords(nodes)} both acknowledge writes, so there are two leaders ${length}.`;
-  return [{ ...period.from, text, marks: [mark] }];
+  return [{ ...period.from, text, marks: [markConflict(period, run, { nodes, name: "two leaders" })] }];
+}
+
+export function markConflict(
+  period: Period,
+  run: ClusterRun,
+  { nodes, name }: Pick<ConflictMark, "nodes" | "name">,
+): ConflictMark {
+  return { type: "conflict", nodes, ...period, name, text: `${listWords(nodes)}, ${describeLength(period, run)}` };
 }
 
 /**
@@ -243,17 +243,9 @@ export function describeSuccession(
     if (hasTwoTerms && listServed(double).every(({ isWrite }) => !isWrite)) {
       const word = next.isOfElection === true ? "epoch" : "term";
       const text = `${next.node} becomes ${next.value} in ${word} ${next.term}, but ${previous.node} stays ${previous.value} of ${word} ${previous.term} ${length}.`;
-      return [
-        {
-          ...next.from,
-          text,
-          marks: [{ type: "event", node: next.node, at: next.from, text: "takes over" }],
-          evidence,
-        },
-      ];
+      return [{ ...createEventStep(next.node, next.from, { text, label: "takes over" }), evidence }];
     }
-    const nodes = [previous.node, next.node];
-    const mark: ConflictMark = { type: "conflict", nodes, ...overlap, name, text: `${listWords(nodes)}, ${length}` };
+    const mark = markConflict(overlap, run, { nodes: [previous.node, next.node], name });
     const text = `${next.node} becomes ${next.value} while ${previous.node} still is, so there are ${name} ${length}.`;
     return [{ ...next.from, text, marks: [mark], evidence }];
   }
@@ -271,8 +263,7 @@ export function describeSuccession(
         ? `, but ${previous.node} stays ${previous.value} ${describeLength(overlap, run)}`
         : "";
     const text = `${next.node} takes over from ${previous.node} as ${next.value}${hasLedBefore ? " again" : ""}${stays}.`;
-    const mark: EventMark = { type: "event", node: next.node, at: next.from, text: "takes over" };
-    return { ...next.from, text, marks: [mark], evidence: fact([previous.from]) };
+    return { ...createEventStep(next.node, next.from, { text, label: "takes over" }), evidence: fact([previous.from]) };
   });
 }
 

@@ -15,7 +15,7 @@ export interface Service extends Period {
   readonly hasArrived: boolean;
   /** The message with the answer. */
   readonly answer?: RecordId | undefined;
-  /** A service that only passed the operation on. */
+  /** A node that only passed the operation on. */
   readonly front?: string;
 }
 
@@ -50,6 +50,11 @@ export function findService(operation: Operation, run: ClusterRun): Service {
   const to = at(answer !== undefined && answer > from.record ? answer : last);
   const direct = { node, from, to, hasArrived: arrival !== undefined, answer };
 
+  const relay = trace.origins?.relays?.find((own) => own.answer === answer);
+  if (relay !== undefined) {
+    const { request, reply } = relay;
+    return { ...direct, node: trace.record(reply).node, from: at(request), to: at(reply), answer: reply, front: node };
+  }
   const behind = findCallBehind({ client, node, first: call, last }, run);
   if (behind?.received === undefined) return direct;
   const answered = operation.outcome === "info" ? undefined : behind.answered;

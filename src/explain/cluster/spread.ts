@@ -6,7 +6,7 @@ import type { InvokeRecord, RecordId } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
 import { listWords } from "../../text/words.ts";
 import { describeCatchUp } from "./catch-up.ts";
-import { carriesData, momentOf, type ClusterRun, type Transfer } from "./cluster-run.ts";
+import { carriesData, markTransfer, momentOf, type ClusterRun, type Transfer } from "./cluster-run.ts";
 import { inference } from "./evidence.ts";
 import { readInvocation } from "./named-records.ts";
 import { findWrittenValue, showBriefly } from "./operation-words.ts";
@@ -69,7 +69,8 @@ export function followWrite(
   const holders = new Map([[service.node, service.from]]);
   if (!service.hasArrived) return { marks: [], text: "", holders: new Map(), isStranded: false };
   const last = Math.max(reader.from.record, service.to.record);
-  const isReplication = ({ sent }: Transfer): boolean => sent.node !== service.front && sent.to !== service.front;
+  const front = readers.includes(service.front ?? "") ? undefined : service.front;
+  const isReplication = ({ sent }: Transfer): boolean => sent.node !== front && sent.to !== front;
   const transfers = run.listTransfers(service.from.record, last).filter(isReplication);
   const past = run.listTransfers(service.from.record - PAST_MAX, service.from.record - 1).filter(isReplication);
   const written = findWrittenValue(operation);
@@ -186,23 +187,15 @@ function followCarriers(
     const isCarrier = carriers?.[sent.to === witness ? "possible" : "certain"].has(transfer) === true;
     if (end === undefined || !hasIt || holders.has(sent.to) || !isCarrier) continue;
     const dropped = marks.get(sent.to);
-    const route = {
-      type: "message",
-      sender: sent.node,
-      node: sent.to,
-      from: momentOf(sent),
-      to: momentOf(end),
-      ...nameMessage(sent),
-    } as const;
+    const route = { ...markTransfer(transfer, ""), ...nameMessage(sent) };
     const carrier = route.name === undefined ? "" : ` in ${route.name}`;
     if (end.kind === "dropped") {
-      if (dropped === undefined)
-        marks.set(sent.to, { ...route, fate: "dropped", text: `${value}${carrier} is dropped` });
+      if (dropped === undefined) marks.set(sent.to, { ...route, text: `${value}${carrier} is dropped` });
     } else if (run.isRefused(end)) {
       if (dropped === undefined)
         marks.set(sent.to, { ...route, fate: "dropped", isRefused: true, text: `${value} meets a closed connection` });
     } else if (dropped === undefined || !isRetransmission(transfer, dropped.from.record, transfers)) {
-      marks.set(sent.to, { ...route, fate: "delivered", text: `receives ${value}${carrier}` });
+      marks.set(sent.to, { ...route, text: `receives ${value}${carrier}` });
       holders.set(sent.to, momentOf(end));
     }
   }
@@ -232,9 +225,8 @@ function findBlocked(node: string, { service, transfers, past }: Inquiry): Messa
   const hasPassed = ({ sent, end }: Transfer): boolean =>
     sent.id <= service.to.record && end?.kind === "delivered" && carriesData(sent);
   if (toNode.some(hasPassed)) return undefined;
-  const message = { from: momentOf(first.sent), to: momentOf(first.end), ...nameMessage(first.sent) };
-  const text = `${message.name ?? "message"} dropped`;
-  return { type: "message", sender: service.node, node, ...message, fate: "dropped", text };
+  const named = nameMessage(first.sent);
+  return { ...markTransfer(first, `${named.name ?? "message"} dropped`), ...named };
 }
 
 /** After a lost segment, TCP keeps new data until that segment has arrived. So a program may have sent what no record shows. */
@@ -243,8 +235,7 @@ function findStalled(node: string, { transfers, past }: Inquiry, holders: Spread
   if (transfers.some((transfer) => isOnLink(transfer) && transfer.end?.kind === "delivered")) return undefined;
   const { sent, end } = past.findLast(isOnLink) ?? {};
   if (sent?.type.startsWith("tcp.") !== true || end?.kind !== "dropped") return undefined;
-  const period = { from: momentOf(sent), to: momentOf(end) };
-  return { type: "message", sender: sent.node, node, ...period, fate: "dropped", text: "message dropped" };
+  return markTransfer({ sent, end }, "message dropped");
 }
 
 /** A mark if no member sent the node any data, or none that could have been the value. */

@@ -1,11 +1,11 @@
 // A deadline that passed while TCP paused. It doubles its pause after each lost attempt, so a connection stays silent long after its link has healed.
-import type { AccountStep, EventMark } from "../../results/cluster-explanation.ts";
+import type { AccountStep } from "../../results/cluster-explanation.ts";
 import { replayTrace } from "../../trace/listeners.ts";
 import type { DroppedRecord, TraceRecord } from "../../trace/record.ts";
 import { predictRetransmission } from "../../trace/retransmission.ts";
 import { formatSeconds } from "../../text/units.ts";
 import type { Violation } from "../../results/verdict.ts";
-import { momentOf, type ClusterRun } from "./cluster-run.ts";
+import { createEventStep, momentOf, type ClusterRun } from "./cluster-run.ts";
 
 /** A segment that was dropped, with all its attempts. */
 interface Stall {
@@ -28,11 +28,10 @@ export function describeBackoff(violation: Violation, run: ClusterRun): AccountS
     if (dueAt <= time || fault === "" || run.isRuledOut(last.id) || run.findEnd(fault).time >= time) continue;
     // A segment that is dropped after the end of its fault is on a connection that will never work again.
     if (run.findEnd(fault).time < trace.time(last.sent)) continue;
-    const mark: EventMark = { type: "event", node: last.from, at: momentOf(last), text: "TCP backs off" };
     const text =
       `The connection from ${last.from} to ${last.node} still waits for TCP's next retransmission, which is due at ${formatSeconds(dueAt)}: ` +
       `the fault ${fault} dropped ${drops.length} attempts, and TCP doubles its pause after each.`;
-    return [{ ...mark.at, text, marks: [mark] }];
+    return [createEventStep(last.from, momentOf(last), { text, label: "TCP backs off" })];
   }
   return undefined;
 }

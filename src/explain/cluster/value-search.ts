@@ -118,12 +118,12 @@ function chooseFields(
   return rated.filter(({ isPrompt, delay }) => isPrompt || delay === soonest).map(({ field }) => field);
 }
 
+export function hasWord(text: string, token: string): boolean {
+  return text.match(TOKEN)?.some((word) => word === token) === true;
+}
+
 export function hasToken(record: Pick<SentRecord, "message">, token: string): boolean {
-  return (
-    readText(record)
-      .match(TOKEN)
-      ?.some((word) => word === token) === true
-  );
+  return hasWord(readText(record), token);
 }
 
 /** The payload without the headers of a text protocol, whose lengths and dates are no values. */

@@ -82,8 +82,8 @@ export function listWorkSeries(run: ServiceRun): WorkSeries[] {
     ),
   );
   const all = [...kinds.values()].map(({ id, operation, attempts }): WorkSeries => {
-    const { peer, step } = attempts.at(-1) as Attempt;
-    const group = groups.get(peer) ?? peer;
+    const { node: own, peer, step } = attempts.at(-1) as Attempt;
+    const group = groups.get(peer) === groups.get(own) ? "its peers" : (groups.get(peer) ?? peer);
     const successes = attempts
       .filter(({ outcome, node, time }) => outcome === "ok" && time >= (run.findLifetime(node, time)?.readyAt ?? 0))
       .sort((a, b) => a.end - b.end);
