@@ -147,7 +147,10 @@ describe.each([ELECTION, RATES])("the example $name", (example) => {
     // A search with a finding does not print what it has covered, and no fault crashes these programs.
     const { stdout } = folder.run("explore app.yaml --runs 3 --checks no-uncaught-exception");
     const page = readPage(folder.read("reports/explore-app/index.html"));
-    expect(page.texts("h1")[0]).toMatch(/^No finding in 3 runs/);
+    // Only the election has a rule beside that of crashes. The other search is marked as partial, here as on the console.
+    const [mark, title] = example === ELECTION ? ["✓", /^No finding in 3 runs/] : ["?", /^3 runs, no finding$/];
+    expect(stdout).toContain(`\n${mark} 3 runs, no finding`);
+    expect(page.texts("h1")[0]).toMatch(title);
     // 1 − 0.05^(1/3)
     expect(page.texts("#progress p")[0]).toBe("Too few runs to rule out a bug that shows in up to 63% of runs.");
     expect(stdout).toContain("(too few runs to rule out a bug that shows in up to 63% of runs)");
