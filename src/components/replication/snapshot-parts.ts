@@ -62,8 +62,10 @@ export class SnapshotSender {
 
   onMore(from: NodeId, { at }: More, nowMs: number): void {
     const sending = this.#sending.get(from);
-    // A repeated or late request would send the rest twice.
-    if (sending === undefined || at <= sending.at) return;
+    if (sending === undefined) return;
+    // A repeated or late request would send the rest twice. But a replica that has restarted has lost its parts.
+    const hasLostParts = at === 0 && sending.at > 0;
+    if (at <= sending.at && !hasLostParts) return;
     Object.assign(sending, { at, asked: 0, usedAtMs: nowMs });
     if (at >= sending.text.length) this.#sending.delete(from);
     else this.#sendPart(from, sending);
