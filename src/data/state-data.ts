@@ -101,6 +101,8 @@ export class DataEncoder {
     /** Set from the first difference on. */
     let parts: Part[] | undefined;
     let index = 0;
+    /** The entries before the first difference. */
+    let sameCount = 0;
     const add: EntryListener = (key, entry) => {
       if (++this.#count > HASHED_ENTRIES_MAX) return;
       const value = kind === "set" ? key : entry;
@@ -110,6 +112,7 @@ export class DataEncoder {
       const isSameKey = old !== undefined && old.key === key && (kind === "set" || !isObject(key));
       const isSame = isSameKey && old.source === source;
       if (!isSame) parts ??= before.slice(0, index);
+      if (parts === undefined) sameCount++;
       parts?.push(isSame ? old : this.#createPart(kind, key, source));
       index++;
     };
@@ -120,7 +123,8 @@ export class DataEncoder {
     if (!isRead) return CLOSED;
     if (known !== undefined && parts === undefined && index === before.length) return known.encoded;
     parts ??= before.slice(0, index);
-    const encoded = join(kind, parts);
+    const hasOnlyGrown = kind === "array" && known !== undefined && before.length > 0 && sameCount === before.length;
+    const encoded = hasOnlyGrown ? append(known.encoded, parts.slice(sameCount)) : join(kind, parts);
     this.#known.set(container, { parts, encoded });
     return encoded;
   }
@@ -145,6 +149,11 @@ function join(kind: ObjectKind, given: readonly Part[]): EncodedData {
   const text = parts.map((part) => part.text).join();
   const isList = kind === "array" || kind === "set";
   return { text: isList ? `[${text}]` : `{${text}}`, shape: letter + parts.map(({ shape }) => shape).join("") };
+}
+
+function append(list: EncodedData, added: readonly Part[]): EncodedData {
+  const { text, shape } = join("array", added);
+  return { text: `${list.text.slice(0, -1)},${text.slice(1)}`, shape: list.shape + shape.slice(1) };
 }
 
 export function decodeData({ text, shape }: EncodedData): unknown {
