@@ -60,6 +60,13 @@ export function recheck(original: LoadedScenario, input: ScenarioInput): LoadedS
   return withSource(original, loaded);
 }
 
+const judgingAll = new WeakMap<LoadedScenario, LoadedScenario>();
+
+/** For a command that accepts some failures. An accepted failure must not leave another rule unjudged. */
+export function withAllRulesJudged(loaded: LoadedScenario): LoadedScenario {
+  return judgingAll.getOrInsertComputed(loaded, () => recheck(loaded, { ...loaded.input, judgeAll: true }));
+}
+
 function withSource({ source }: LoadedScenario, loaded: LoadedScenario): LoadedScenario {
   return source === undefined ? loaded : { ...loaded, source };
 }

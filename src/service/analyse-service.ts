@@ -180,7 +180,14 @@ class ServiceAnalysis implements RunAnalysis {
       await run.checkers.read(servingView).consult(others, { needsMetrics });
     }
     if (!this.#hasServices) return;
-    await run.checkers.consult(others, endTime, soughtRule);
+    // A saved finding is judged for the rules that it names, and a trial for the one that it seeks.
+    const { fingerprint = "", rule = "", failures = [] } = scenario.found ?? {};
+    const wanted = [fingerprint, rule, ...failures, soughtRule ?? "", ...(confirmedRules ?? [])];
+    await run.checkers.consult(others, endTime, {
+      soughtRule,
+      mayStayOpen: (name) => scenario.judgeAll !== true && !wanted.some((text) => text.startsWith(name)),
+      isJudgedLater: (name) => findDamageMetric(name) !== undefined,
+    });
     if (soughtRule !== undefined) return;
     await this.#meters?.outage.consult(others);
     const hasFailed = run.checkers.hasFailed();

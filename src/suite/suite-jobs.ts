@@ -9,7 +9,7 @@ import {
   type KnownFailure,
 } from "../examine/failure/failure-ids.ts";
 import { addFaultNeeds } from "../examine/failure/fault-needs.ts";
-import { recheck } from "../plans/generate-plan.ts";
+import { withAllRulesJudged, recheck } from "../plans/generate-plan.ts";
 import { SURVEY_SEED, type Survey } from "../survey/survey.ts";
 import { nearest } from "../text/nearest.ts";
 import { watchSimulations, type Simulation } from "../lab/run/simulations.ts";
@@ -36,6 +36,7 @@ import { readAccepted } from "./accepted-file.ts";
 import { compareCosts, describeMove } from "./compare.ts";
 import { findMargins } from "./conditions.ts";
 import { measureCost } from "./row-cost.ts";
+import { listAllKnownFailures } from "./known-failures.ts";
 import { listHits } from "./hits.ts";
 import { nameControlSeed } from "../history/promises/control-seeds.ts";
 import { planSuite } from "./plan-suite.ts";
@@ -172,7 +173,8 @@ async function makeSharedRuns(
   return exportSharedRuns(loaded.scenario.catalog);
 }
 
-async function runTiming(loaded: LoadedScenario, job: TimingJob, watch: TimingWatch): Promise<PlayedTiming> {
+async function runTiming(given: LoadedScenario, job: TimingJob, watch: TimingWatch): Promise<PlayedTiming> {
+  const loaded = job.isUpdate === true || job.known.length > 0 ? withAllRulesJudged(given) : given;
   if (job.sharedRuns !== undefined) importSharedRuns(loaded.scenario.catalog, job.sharedRuns);
   if (job.row.control !== undefined) return runControl(loaded, job, watch);
   const parts = await playParts(
@@ -366,7 +368,9 @@ export async function writeOutTiming(
   };
   const job = { hasIncidents: true, skipsPromises: !isJudged, skipsStorms: !isMeant(STORM_ROW) };
   const { rows, survey, acceptedPromises } = await planSuite(loaded, job);
-  const base = { ...findIncidentBase(loaded, survey as Survey), acceptedPromises };
+  const limits = readLimits(loaded);
+  const judged = listAllKnownFailures(limits.accepted).length > 0 ? withAllRulesJudged(loaded) : loaded;
+  const base = { ...findIncidentBase(judged, survey as Survey), acceptedPromises };
   const control = writeOutControl(base, seed);
   if (control !== undefined) return { loaded: control, seed };
   const incidents = chooseIncidents(base, new Map(rows.map((row) => [row.name, row])));
@@ -410,5 +414,5 @@ export async function writeOutTiming(
   if (!isJudged) return resolved;
   const outcome = { ...judgeTiming(run, { base, incident }), ...(await judgeLoad(run.trial, base)) };
   const row = rows.find(({ name }) => name === incident.name) as PlannedRow;
-  return { ...resolved, ...describeTiming(row, { ...outcome, failures: [], judged: [] }, readLimits(loaded)) };
+  return { ...resolved, ...describeTiming(row, { ...outcome, failures: [], judged: [] }, limits) };
 }

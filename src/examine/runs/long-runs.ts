@@ -56,7 +56,7 @@ export class LongRuns {
     const { loaded, seed, digest, endTime, isLive, assume } = this.#run;
     if (isLive) return { problem: "a live run cannot be repeated" };
     if (loaded.scenario.script?.some(({ fails }) => fails === true)) return { problem: "the script failed" };
-    const name = JSON.stringify([probe.name, seed, digest, endTime, createBaselineInput(loaded)]);
+    const name = JSON.stringify([probe.name, probe.rest, seed, digest, endTime, createBaselineInput(loaded)]);
     const { loadGoesOnAt } = probe;
     if (loadGoesOnAt !== undefined) {
       const connect: RunHooks["connect"] = (steering) => {

@@ -61,6 +61,8 @@ export class CheckerRun implements TraceListener {
   /** The checker's fold, which receives records directly. */
   readonly target: CheckerFold;
   isDone = false;
+  /** True if it was refused a further run. It then has a verdict, whatever it has seen so far. */
+  isLeftOpen = false;
   /** True if it ended with nothing to judge. */
   isVacuous = false;
   /** What it has measured so far. */
@@ -136,6 +138,12 @@ export class CheckerRun implements TraceListener {
 
   on(record: TraceRecord): void {
     if (!this.isDone) this.target.on(record);
+  }
+
+  /** Ends it without a verdict. An earlier violation stands. */
+  leaveOpen(reason: string): void {
+    this.isLeftOpen = true;
+    this.#end({ verdict: "inconclusive", reason });
   }
 
   /** Tells the fold, once, that the run is over. */

@@ -7,6 +7,7 @@ import type { RunFacts } from "./facts.ts";
 import { Views, type View } from "./views/views.ts";
 import { nearest } from "../../text/nearest.ts";
 import { CheckerRun } from "./checker-run.ts";
+import { VerdictIsFinal, withFinalVerdict } from "./final-verdict.ts";
 import type { OtherRuns } from "./other-runs.ts";
 import { Needs } from "./needs.ts";
 import {
@@ -140,8 +141,8 @@ export class CheckerSet {
     return this.#applies(run) || this.#named.includes(run.checker) || this.#unasked.includes(run);
   }
 
-  #applies({ checker, views, target }: CheckerRun): boolean {
-    return target.applies?.() === true || this.#needs.get(views)?.areMet(checker) === true;
+  #applies({ checker, views, target, isLeftOpen }: CheckerRun): boolean {
+    return isLeftOpen || target.applies?.() === true || this.#needs.get(views)?.areMet(checker) === true;
   }
 
   /** True if a rule still waits for something that began by `since`, so that an end of the run would leave it undecided. */
@@ -162,20 +163,41 @@ export class CheckerSet {
   /**
    * Lets the rules consult further runs, one at a time. Call it after the last record, and before {@link finish}.
    *
-   * @param soughtRule  Ends that as soon as this rule is known not to be violated.
+   * @param options.soughtRule  Ends that as soon as this rule is known not to be violated.
+   * @param options.mayStayOpen  True for a rule that need not be judged once another one is broken.
+   * @param options.isJudgedLater  True for a rule that cannot be judged yet.
    */
-  async consult(runs: OtherRuns, endTime: Micros, soughtRule?: string): Promise<void> {
+  async consult(runs: OtherRuns, endTime: Micros, options: ConsultOptions = {}): Promise<void> {
+    const { soughtRule, mayStayOpen, isJudgedLater } = options;
     for (const views of this.#needs.keys()) views.end(endTime);
     const sought = this.rules.filter(({ checker }) => checker.name === soughtRule);
-    // Any other run judges these later, so their failure must not spare a rule its further runs here either.
-    const early = sought.filter((rule) => !rule.isDone && findTurn(rule) === "never");
-    for (const rule of early) rule.judgeEnd(endTime);
-    const hasFailed = (): boolean => this.hasFailed(this.rules.filter((rule) => !early.includes(rule)));
+    // Any other run judges these later, so their failure must not change what a rule makes of its further runs.
+    const early = new Set<CheckerRun>();
+    const judgeEarly = (rules: readonly CheckerRun[]): void => {
+      for (const rule of rules.filter((own) => !own.isJudged && findTurn(own) === "never")) {
+        early.add(rule);
+        rule.judgeEnd(endTime);
+      }
+    };
+    const findOtherBroken = (name: string): string | undefined => {
+      const others = this.rules.filter(({ checker }) => checker.name !== name && !isJudgedLater?.(checker.name));
+      judgeEarly(others);
+      return others.find((rule) => this.#isBroken(rule))?.checker.name;
+    };
+    judgeEarly(sought);
+    const hasFailed = (): boolean => this.hasFailed(this.rules.filter((rule) => !early.has(rule)));
     const ordered = ["early", "last"].flatMap((turn) => this.rules.filter((rule) => findTurn(rule) === turn));
     for (const rule of ordered) {
       if (rule.isDone || rule.target.consult === undefined) continue;
       if (sought.length > 0 && sought.every((own) => own.isJudged && !this.#isBroken(own))) return;
-      await rule.target.consult(runs, endTime, hasFailed());
+      const { name } = rule.checker;
+      const own = mayStayOpen?.(name) === true ? withFinalVerdict(runs, () => findOtherBroken(name)) : runs;
+      try {
+        await rule.target.consult(own, endTime, hasFailed());
+      } catch (error) {
+        if (!(error instanceof VerdictIsFinal)) throw error;
+        rule.leaveOpen(error.message);
+      }
       // The next rule may save its further runs if this one fails.
       rule.judgeEnd(endTime);
     }
@@ -225,6 +247,12 @@ export class CheckerSet {
       );
     });
   }
+}
+
+interface ConsultOptions {
+  readonly soughtRule?: string | undefined;
+  readonly mayStayOpen?: (rule: string) => boolean;
+  readonly isJudgedLater?: (rule: string) => boolean;
 }
 
 function findTurn({ target }: CheckerRun): "early" | "last" | "never" {

@@ -50,6 +50,8 @@ export interface Probe<Value> {
   readonly views: readonly View<TraceListener>[];
   /** If set, the run is made again with clients that go on from this time, and so never rest before its end. */
   readonly loadGoesOnAt?: Micros | undefined;
+  /** @internal The clients rest between these times, which makes a long wait cheap. */
+  readonly rest?: { readonly from: Micros; readonly to: Micros } | undefined;
   /** Returns plain data. */
   readonly carryOut: (run: LongRun) => Promise<Value>;
 }

@@ -299,6 +299,12 @@ export const scenarioSchema = z
       .boolean()
       .optional()
       .describe("If true, any warning leaves the run inconclusive, as the flag `--strict` does."),
+    judgeAll: z
+      .boolean()
+      .optional()
+      .describe(
+        "If true, a run that has broken one rule still makes the long runs that its other rules need. A table or a search sets it if it has accepted failures, and so does `--update`.",
+      ),
     expect: z.array(expectSchema).default([]).describe("Expected events with their time limits."),
     sometimes: z
       .array(sometimesSchema)

@@ -1,3 +1,4 @@
+import { withAllRulesJudged } from "../../plans/generate-plan.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { LoadedScenario, ScenarioInput } from "../../lab/scenario/model.ts";
 import type { Failure, RunNumber } from "../../examine/failure/failure.ts";
@@ -317,11 +318,12 @@ const strategies = new WeakMap<SweepSource, Promise<Strategy>[]>();
 /** @param index  Of the scenario in the plan. */
 export function findStrategy(source: SweepSource, index: number): Promise<Strategy> {
   const { plan, scenarios, local } = source;
-  const loaded = scenarios[index];
-  if (loaded === undefined) throw new RangeError(`The sweep has no scenario ${index}.`);
+  const given = scenarios[index];
+  if (given === undefined) throw new RangeError(`The sweep has no scenario ${index}.`);
   const known = strategies.get(source) ?? [];
   strategies.set(source, known);
-  const { survey, list, incidents = [] } = plan.scenarios[index] ?? {};
+  const { survey, list, incidents = [], known: accepted = [] } = plan.scenarios[index] ?? {};
+  const loaded = accepted.length > 0 ? withAllRulesJudged(given) : given;
   const lengths = new Map(incidents.map(({ name = "", length }) => [name, { length }]));
   return (known[index] ??= createStrategy(loaded, { plans: plan.plans, survey, list, lengths, budget: local?.budget }));
 }

@@ -16,7 +16,7 @@ import {
 import { describeStall, type Stall, type StallEnd } from "./stall-story.ts";
 import { findGapMax, keepRegular } from "./control.ts";
 import type { Conclusion, Suspicion } from "./suspicion.ts";
-import { listDoing } from "../regular/normal.ts";
+import { listDoing, type WorkState } from "../regular/normal.ts";
 
 type Waited = Observation & { readonly remedy?: Remedy };
 
@@ -112,7 +112,13 @@ async function waitLong(suspicion: Suspicion, suspects: readonly RegularWork[]):
   if (bound !== undefined) return runs.probeLongRun(observeUntil(watched, endTime + bound + plan.patience));
   const healedAt = Math.max(...suspects.map((work) => circumstances.findHealedAt(work)));
   const until = Math.max(healedAt + TIMES.wait, endTime) + plan.patience;
-  const tried = await runs.probeLongRun(tryRemedies(watched, until, plan));
+  const probe = tryRemedies(watched, until, plan);
+  // Work that requests bring back gets as many of them as a tolerated outage has, and more at the end.
+  const rest = { from: Math.max(healedAt + TIMES.outage, endTime) + plan.patience, to: until - 2 * plan.patience };
+  let tried = await runs.probeLongRun(rest.from < rest.to ? { ...probe, rest } : probe);
+  // The rest itself may have cured it, as when a pool closes its idle connections.
+  const isBackAfterRest = ({ since = 0 }: WorkState): boolean => since > rest.from;
+  if (Object.values(tried.value?.states ?? {}).some(isBackAfterRest)) tried = await runs.probeLongRun(probe);
   const remedy = tried.value?.remedy;
   const hasClockFault = suspects.some((work) => circumstances.hasClockFault(work));
   const expiry = remedy && findExpiry(remedy, { hasClockFault });

@@ -32,11 +32,20 @@ export function resumeClients({ scenario, steering: { cluster } }: Omit<EndedWor
     cluster.at(time, () => cluster.node(id).control({ type: "workload.resume" }));
 }
 
+function restClients({ scenario, steering: { cluster } }: EndedWorld, time: Micros): void {
+  for (const id of listResumableClients(scenario))
+    cluster.at(time, () => cluster.node(id).control({ type: "workload.rest" }));
+}
+
 /** A probe wanted to change a world that others still read. It needs a run of its own. */
 export class SharedWorldError extends Error {}
 
 /** @throws {KernelError} `STARVED`, which says nothing about the programs. */
 export function continueRun<Value>(world: EndedWorld, probe: Probe<Value>): Promise<ProbeResult<Value>> {
+  if (probe.rest !== undefined) {
+    restClients(world, probe.rest.from);
+    resumeClients(world, probe.rest.to);
+  }
   return new ContinuedRun(world, 1).carryOut(probe);
 }
 
@@ -140,9 +149,7 @@ export class ContinuedRun implements LongRun {
 
   endLoad(): void {
     if (this.#probes > 1) throw new SharedWorldError();
-    const { cluster } = this.#world.steering;
-    for (const id of listResumableClients(this.#world.scenario))
-      cluster.at(this.now + 1, () => cluster.node(id).control({ type: "workload.rest" }));
+    restClients(this.#world, this.now + 1);
   }
 
   endDeadSessions(server: string): string[] {

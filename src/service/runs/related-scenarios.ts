@@ -32,6 +32,7 @@ const UNUSED_KEYS: readonly string[] = [
   "checks",
   "skipChecks",
   "strict",
+  "judgeAll",
   "expect",
   "sometimes",
   "found",
