@@ -3,11 +3,9 @@
 // Node.js accepts bytecode only for scripts, and not for modules. So scripts/bundle/cached-chunks.mjs turns the code of each large
 // chunk into the text of a function, which the chunk passes to `compileChunk`. This file must not import such a chunk.
 import { createHash } from "node:crypto";
-import { join } from "node:path";
 import { cachedDataVersionTag } from "node:v8";
 import { runInThisContext, Script } from "node:vm";
-import { isPrivateFolder, listCacheFolders } from "./cache-folder.ts";
-import { SealedStore } from "./sealed-store.ts";
+import { openSealedStore, type SealedStore } from "./sealed-store.ts";
 
 /** One version of Faultline needs about 3 MB for each version of Node.js. */
 const STORE_BYTES_MAX = 64 * 1_024 * 1_024;
@@ -56,7 +54,5 @@ export function saveCompiledChunks(): void {
 function openStore(): SealedStore | undefined {
   const { FAULTLINE_CODE_CACHE, NODE_V8_COVERAGE } = process.env;
   if (FAULTLINE_CODE_CACHE === "off" || NODE_V8_COVERAGE) return undefined;
-  const parent = listCacheFolders().find(isPrivateFolder);
-  if (parent === undefined || !isPrivateFolder(join(parent, "chunks"))) return undefined;
-  return new SealedStore(join(parent, "chunks"), STORE_BYTES_MAX);
+  return openSealedStore("chunks", STORE_BYTES_MAX);
 }

@@ -1,13 +1,20 @@
 import { createCipheriv, createDecipheriv, createHash, randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { createAtomically } from "./cache-folder.ts";
+import { createAtomically, isPrivateFolder, listCacheFolders } from "./cache-folder.ts";
 
 const CIPHER = "aes-256-gcm";
 const IV_BYTES = 12;
 const TAG_BYTES = 16;
 /** A file takes whole blocks of the disk. */
 const BLOCK_BYTES = 4_096;
+
+/** @returns `undefined` if there is no private cache folder. */
+export function openSealedStore(name: string, bytesMax: number): SealedStore | undefined {
+  const parent = listCacheFolders().find(isPrivateFolder);
+  if (parent === undefined || !isPrivateFolder(join(parent, name))) return undefined;
+  return new SealedStore(join(parent, name), bytesMax);
+}
 
 /**
  * A folder of entries, each encrypted with its own key of 32 bytes, which is stored nowhere. If the key is a hash of a source file,

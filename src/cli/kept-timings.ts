@@ -4,9 +4,7 @@
 // not cover all that a program reads, so its replay must also end with the same digest. Otherwise the table is planned as without it.
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { isPrivateFolder, listCacheFolders } from "../cache/cache-folder.ts";
-import { SealedStore } from "../cache/sealed-store.ts";
+import { openSealedStore } from "../cache/sealed-store.ts";
 import { forgetRuns, importSharedRuns } from "../examine/runs/run-cache.ts";
 import { hashSource, hasSourceHash } from "../data/source-hash.ts";
 import { parseControlSeed } from "../history/promises/control-seeds.ts";
@@ -26,7 +24,7 @@ const SHARED_RUNS = "shared runs";
 type Entry = Pick<ResolvedTiming, "seed" | "row" | "doubt"> & Pick<PlayedTiming, "written" | "identity">;
 
 export function keepWorstTimings({ loaded, chosen, sharedRuns }: SuiteRun): void {
-  const store = openStore();
+  const store = openSealedStore("timings", STORE_BYTES_MAX);
   if (store === undefined) return;
   try {
     const createKey = createKeys(loaded);
@@ -54,7 +52,7 @@ export function keepWorstTimings({ loaded, chosen, sharedRuns }: SuiteRun): void
 
 export function findKeptTiming(loaded: LoadedScenario, seed: string): ResolvedTiming | undefined {
   const { catalog } = loaded.scenario;
-  const store = openStore();
+  const store = openSealedStore("timings", STORE_BYTES_MAX);
   const createKey = createKeys(loaded);
   const text = store?.read(createKey(seed))?.toString();
   if (text === undefined) return undefined;
@@ -85,10 +83,4 @@ function createKeys(loaded: LoadedScenario): (seed: string) => Buffer {
     createHash("sha256")
       .update(`${shortenSeed(seed)} ${table}`)
       .digest();
-}
-
-function openStore(): SealedStore | undefined {
-  const parent = listCacheFolders().find(isPrivateFolder);
-  if (parent === undefined || !isPrivateFolder(join(parent, "timings"))) return undefined;
-  return new SealedStore(join(parent, "timings"), STORE_BYTES_MAX);
 }

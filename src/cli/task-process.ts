@@ -14,13 +14,16 @@ import type { SentJob } from "./suite-workers.ts";
 import { resolveTimingSeed } from "./timing-seed.ts";
 import { findByName } from "../plans/matrix-variants.ts";
 import type { VersionJob } from "./version-jobs.ts";
+import { watchFirstRuns } from "../examine/runs/first-runs.ts";
 import { examine } from "../examine/examine.ts";
 import { explainStorm } from "../search/shrink/shrink-storm.ts";
 
 /** The one script of every process that a command starts for its work. Its argument says what it is to do; without one it runs units of a sweep. */
 const [, , task] = process.argv;
-if (task === undefined) serveBatches(sweepSource, surveyAndProbe, doSuiteJob);
-else await runTask(JSON.parse(task) as RunTask);
+if (task === undefined) {
+  watchFirstRuns(async (run) => (await import("./kept-model.ts")).useKeptModel(run));
+  serveBatches(sweepSource, surveyAndProbe, doSuiteJob);
+} else await runTask(JSON.parse(task) as RunTask);
 
 async function doSuiteJob(
   { scenarios }: SweepSource,

@@ -6,6 +6,7 @@ import { StartUpCost } from "../survey/start-up-cost.ts";
 import { SURVEY_SEED, type Survey, type MarkedPoint } from "../survey/survey.ts";
 import type { Checker } from "../lab/checkers/checker.ts";
 import type { Steering } from "../lab/run/extension.ts";
+import { announceFirstRun } from "./runs/first-runs.ts";
 import { createOtherRuns } from "./runs/related-runs.ts";
 import type { RunOptions } from "./run-spec.ts";
 import type { Surveyor } from "../survey/surveyor.ts";
@@ -48,6 +49,9 @@ export function adoptSurvey(loaded: LoadedScenario, surveyed: Surveyed): void {
 async function surveyAllWork(template: LoadedScenario, watch: SurveyWatch = {}): Promise<Surveyed> {
   const { hasFurtherSites, withLateChecks } = await import("../survey/late-work.ts");
   const usual = await runSurvey(template, watch);
+  const { files, digest, error } = usual.result;
+  if (watch.signal?.aborted !== true && error === undefined)
+    await announceFirstRun({ loaded: template, files, digest });
   const input = usual.result.exitCode === 0 ? withLateChecks(template, usual.survey) : undefined;
   if (input === undefined) return usual;
   const { survey, unsited, result } = await runSurvey(recheck(template, input));

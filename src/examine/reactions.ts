@@ -11,6 +11,7 @@ import { formatDuration } from "../text/units.ts";
 import type { Micros } from "../trace/record.ts";
 import { maskNumbers } from "./failure/failure.ts";
 import { ONE_SIMULATION } from "./run-spec.ts";
+import { RunCache } from "./runs/run-cache.ts";
 import { startRun } from "./runs/runs.ts";
 
 const SECOND: Micros = 1_000_000;
@@ -29,6 +30,13 @@ const TIMER_MAX: Micros = 60 * SECOND;
 
 /** These keys would end the load of the probe, its cut or the run at other times. */
 const KEYS_OF_THE_END = ["finally", "expect", "promises", "incidents", "explore"];
+
+const REACTIONS = { sharedAs: "reactions" };
+
+interface Cut {
+  readonly members: readonly string[];
+  readonly cutAt: Micros;
+}
 
 const measured = new WeakMap<Survey, Promise<Survey>>();
 
@@ -56,11 +64,20 @@ function roundUp(time: Micros): Micros {
 }
 
 /** @returns the times from the cut to each new kind of step, in their order. */
-async function listReactions(loaded: LoadedScenario, { window, nodes }: Survey): Promise<Micros[]> {
+async function listReactions(loaded: LoadedScenario, { window, nodes, service }: Survey): Promise<Micros[]> {
   const members = nodes.flatMap(({ id, isOneOff }) => (isOneOff ? [] : id));
   const cutAt = Math.ceil(window[0] / SECOND) * SECOND + CALM;
   const probe = members.length < 2 ? undefined : createProbe(loaded, { members, cutAt });
   if (probe === undefined) return [];
+  const cache = new RunCache({ catalog: loaded.scenario.catalog, files: service?.files, signal: undefined });
+  return (await cache.get(REACTIONS, JSON.stringify(probe.input), () => runProbe(probe, { members, cutAt }))).value;
+}
+
+/** `problem` is the error that has ended the run early. */
+async function runProbe(
+  probe: LoadedScenario,
+  { members, cutAt }: Cut,
+): Promise<{ readonly value: Micros[]; readonly problem: string | undefined }> {
   let reactions: Micros[] = [];
   const connect = ({ cluster, faults }: Steering): void => {
     const seen = new Set<string>();
@@ -76,15 +93,13 @@ async function listReactions(loaded: LoadedScenario, { window, nodes }: Survey):
     });
   };
   const extensions = [() => ({ addsFaults: true, connect })];
-  await startRun(probe, { ...ONE_SIMULATION, purpose: "reaction probe", seed: SURVEY_SEED, strict: false, extensions });
-  return reactions.sort((a, b) => a - b);
+  const options = { ...ONE_SIMULATION, seed: SURVEY_SEED, strict: false, extensions };
+  const { result } = await startRun(probe, { ...options, purpose: "reaction probe" });
+  return { value: reactions.sort((a, b) => a - b), problem: result.error?.code };
 }
 
 /** Its clients stop soon after the cut, since the members' reactions need no load. */
-function createProbe(
-  loaded: LoadedScenario,
-  { members, cutAt }: { readonly members: readonly string[]; readonly cutAt: Micros },
-): LoadedScenario | undefined {
+function createProbe(loaded: LoadedScenario, { members, cutAt }: Cut): LoadedScenario | undefined {
   const { input, scenario } = withoutPlan(withoutWrittenFaults(loaded));
   const rest = Object.fromEntries(Object.entries(input).filter(([key]) => !KEYS_OF_THE_END.includes(key)));
   const groups = members.map((id) => [id]);

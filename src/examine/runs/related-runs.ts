@@ -24,6 +24,7 @@ import type { TraceListener } from "../../trace/listeners.ts";
 import type { Micros } from "../../trace/record.ts";
 import { FOLLOWED_RECORDS_MAX, type FollowedTasks } from "../../trace/tasks/steps.ts";
 import { createFollower, expectMoreRequests, noteExposure } from "./following.ts";
+import { announceFirstRun } from "./first-runs.ts";
 import { LongRuns } from "./long-runs.ts";
 import { BASELINE_SEED, createBaselineInput, loadBaseline } from "../../service/runs/related-scenarios.ts";
 import { RunCache } from "./run-cache.ts";
@@ -80,7 +81,9 @@ export class RelatedRuns implements OtherRuns {
   constructor(run: EndedRun, start: typeof runReliably) {
     this.#run = run;
     this.#start = start;
-    this.#cache = new RunCache({ catalog: run.loaded.scenario.catalog, files: run.files, signal: run.signal });
+    const { loaded, files, digest, signal, isLive } = run;
+    const onFirstMiss = digest === "" || isLive ? undefined : () => announceFirstRun({ loaded, files, digest });
+    this.#cache = new RunCache({ catalog: loaded.scenario.catalog, files, signal, onFirstMiss });
     this.#longRuns = new LongRuns(run, this.#cache, start);
     this.confirmedRules = run.confirmedRules ?? [];
   }

@@ -20,6 +20,8 @@ interface Store {
   readonly values: WeakMap<object, Values>;
   /** By `sharedAs`. */
   readonly shared: Map<string, Values>;
+  /** By the hashes of the files. Each receives the shared values of those files whenever one is added. */
+  readonly keepers: Map<string, (sharedRuns: string) => void>;
   /** Records are large, so only one run keeps them. */
   recorded?: { readonly key: string; readonly run: FinishedRun } | undefined;
 }
@@ -30,6 +32,8 @@ export interface RunCacheOptions {
   readonly files: RunResult["files"];
   /** What a run gives after this has aborted is not kept. */
   readonly signal: AbortSignal | undefined;
+  /** Called before a shared run is made for files that nobody watches yet. It may import that run's value. */
+  readonly onFirstMiss?: (() => Promise<void>) | undefined;
 }
 
 /** All caches of one catalog share their content. One without files shares nothing, since no hash shows a change of its programs. */
@@ -37,18 +41,22 @@ export class RunCache {
   readonly #store: Store;
   readonly #files: string;
   readonly #signal: AbortSignal | undefined;
+  readonly #onFirstMiss: RunCacheOptions["onFirstMiss"];
 
-  constructor({ catalog, files, signal }: RunCacheOptions) {
+  constructor({ catalog, files, signal, onFirstMiss }: RunCacheOptions) {
     const isShared = files !== undefined;
     this.#store = (isShared ? stores.get(catalog) : undefined) ?? createStore();
     if (isShared) stores.set(catalog, this.#store);
     this.#files = JSON.stringify(files);
     this.#signal = signal;
+    this.#onFirstMiss = onFirstMiss;
   }
 
   async get<Value>(subject: Subject, name: string, create: () => Promise<Value>): Promise<Value> {
     const key = `${this.#files} ${name}`;
     const values = this.#findValues(subject);
+    const isUnwatched = subject.sharedAs !== undefined && !this.#store.keepers.has(this.#files);
+    if (isUnwatched && !values.has(key)) await this.#onFirstMiss?.();
     if (values.has(key)) return values.get(key) as Value;
     const value = await create();
     this.set(subject, name, value);
@@ -63,6 +71,11 @@ export class RunCache {
   set(subject: Subject, name: string, value: unknown): void {
     if (this.#signal?.aborted === true) return;
     keep(this.#findValues(subject), `${this.#files} ${name}`, value);
+    if (subject.sharedAs === undefined) return;
+    // A run that could not be made may succeed on a less busy machine.
+    const isLasting = ([, key, own]: SharedEntry): boolean =>
+      key.startsWith(`${this.#files} `) && (Object(own) as { problem?: string }).problem === undefined;
+    this.#store.keepers.get(this.#files)?.(encode(listShared(this.#store).filter(isLasting)));
   }
 
   #findValues(subject: Subject): Values {
@@ -95,7 +108,7 @@ export class RunCache {
 }
 
 function createStore(): Store {
-  return { values: new WeakMap(), shared: new Map() };
+  return { values: new WeakMap(), shared: new Map(), keepers: new Map() };
 }
 
 function keep(values: Values, key: string, value: unknown): void {
@@ -107,16 +120,27 @@ type SharedEntry = readonly [subject: string, key: string, value: unknown];
 
 /** What the runs without faults have shown to this process, as a text for the other processes of the same command. */
 export function exportSharedRuns(catalog: Catalog): string {
-  const entries = [...(stores.get(catalog)?.shared ?? [])].flatMap(([subject, values]) =>
+  return encode(listShared(stores.get(catalog)));
+}
+
+/** @param write  Receives what the runs of these files have shown, whenever that grows. {@link importSharedRuns} takes its text. */
+export function watchSharedRuns(catalog: Catalog, files: RunResult["files"], write: (text: string) => void): void {
+  stores.getOrInsertComputed(catalog, createStore).keepers.set(JSON.stringify(files), write);
+}
+
+function listShared(store: Store | undefined): SharedEntry[] {
+  return [...(store?.shared ?? [])].flatMap(([subject, values]) =>
     [...values].map(([key, value]): SharedEntry => [subject, key, value]),
   );
+}
+
+function encode(entries: readonly SharedEntry[]): string {
   return serialize(entries.filter(survivesCopy)).toString("base64");
 }
 
 /** @param text  From {@link exportSharedRuns}. Its keys have the scenarios and the hashes of their files. */
 export function importSharedRuns(catalog: Catalog, text: string): void {
-  const store = stores.get(catalog) ?? createStore();
-  stores.set(catalog, store);
+  const store = stores.getOrInsertComputed(catalog, createStore);
   for (const [subject, key, value] of deserialize(Buffer.from(text, "base64")) as SharedEntry[]) {
     const values = store.shared.getOrInsertComputed(subject, (): Values => new Map());
     if (!values.has(key)) keep(values, key, value);

@@ -18,6 +18,9 @@ import { hashSource } from "../../data/source-hash.ts";
 /** The manifest of a package with the native build for one platform. Another machine has installed another one. */
 const OF_PLATFORM = /(?:linux|linuxmusl|darwin|win32)-[\w-]+[\\/]package\.json$/;
 
+/** What the runs of this process have loaded, with its hash, or read as data, without one. By absolute path. */
+export const FILES_OF_ALL_RUNS = new Map<string, string | undefined>();
+
 /** Files that one run is made of, beside its scenario: the run is only the same again while they are. */
 export class RunFiles {
   /** What its processes have loaded into their environments. */
@@ -27,6 +30,7 @@ export class RunFiles {
 
   readonly add = (path: string, sha256: string): void => {
     this.#hashes.set(path, sha256);
+    FILES_OF_ALL_RUNS.set(path, sha256);
   };
 
   /** A file that the scenario names in `use`, `envFile` or `files`. */
@@ -38,6 +42,7 @@ export class RunFiles {
   /** A real file that a program reads as data. */
   addRead(path: string): void {
     this.#read.add(path);
+    FILES_OF_ALL_RUNS.getOrInsert(path, undefined);
   }
 
   /** The files that were read as data, by path from the working directory, without those of packages. */
