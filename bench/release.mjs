@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 
-const RELEASE = { version: "0.13.0", commit: "ff07db1" };
+const RELEASE = { version: "0.14.0", commit: "7c8c52f" };
 
 /** Returns the built checkout that BENCH_BASE names. Without it, the release is built once from the history of `root`. */
 export function prepareBase(root) {
