@@ -97,7 +97,7 @@ function factsOf(result: RunResult): Fact[] {
     fact("seed", result.seed),
     fact("version", `${result.tool.name} ${result.tool.version}`, `Node ${result.nodeVersion.replace(/^v/, "")}`),
     live === undefined
-      ? fact("simulated time", formatSeconds(result.endTime), `in ${(result.timing.wallMs / 1_000).toFixed(2)} s`)
+      ? fact("simulated time", formatSeconds(result.endTime))
       : fact("real time", formatSeconds(result.endTime), `on ${live.kernel}, at a load of ${live.loadAverage}`),
     fact("events", formatCount(counts.events), `${formatCount(counts.records)} records`),
     fact("messages", formatCount(counts.sent), `${formatCount(counts.dropped)} dropped`),
