@@ -1,7 +1,8 @@
 // The first part of `run-tests.ts`: it plans the suites among the tests, and runs their chosen rows together.
 import { findAcceptedPath } from "../lab/scenario/accepted-path.ts";
 import { readAccepted } from "./accepted-file.ts";
-import { checkPattern, chooseTests, NO_TESTS, type ChosenTests, type TestChoice } from "./choose-tests.ts";
+import { checkPattern } from "./check-pattern.ts";
+import { chooseTests, NO_TESTS, type ChosenTests, type TestChoice } from "./choose-tests.ts";
 import { runRows, type RowRun } from "./run-rows.ts";
 import { parseShard, type Split } from "./shard.ts";
 import { SuiteRun, type SuiteOptions } from "./suite-run.ts";
