@@ -189,7 +189,7 @@ class ClientsSucceed implements CheckerFold {
     const { errors, requests } = this.#views ?? {};
     const attempt = requests?.findLast(record.node);
     if (errors === undefined || attempt === undefined) return this.#report(record, []);
-    const faults = errors.add(record, { violation: this.#describeFailure(record), begunAt: attempt.begunAt });
+    const faults = errors.add(record, { ...attempt, violation: this.#describeFailure(record) });
     if (faults.length === 0) return this.#judge(record, [], errors.explainLack(record, attempt.begunAt));
 
     const settle = requests?.findLoad(record.node)?.facts.settle;

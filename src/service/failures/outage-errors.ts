@@ -1,5 +1,6 @@
 // The failed requests or exits that one rule has counted for an outage. Two kinds of them are the program's own errors all the same:
 // those that follow a conflict in a store, and those that the run without faults has too.
+import type { Attempt } from "../outages/attempt.ts";
 import type { Call } from "../../trace/calls/call.ts";
 import type { Micros, PointRecord, StateRecord } from "../../trace/record.ts";
 import { formatSeconds } from "../../text/units.ts";
@@ -41,10 +42,10 @@ export class OutageErrors {
   /** @returns the faults of the outage that the error belongs to. */
   add(
     record: PointRecord | StateRecord,
-    { violation, begunAt }: { readonly violation: Violation; readonly begunAt: Micros },
+    { violation, begunAt, hasGivenUp }: Pick<Attempt, "begunAt" | "hasGivenUp"> & { readonly violation: Violation },
   ): StartedFault[] {
     const { node, time } = record;
-    const faults = this.#outages.addFailure(node, time);
+    const faults = this.#outages.addFailure(node, time, hasGivenUp === true ? begunAt : undefined);
     if (faults.length === 0) return faults;
     const name = this.#log.name(record);
     if (name !== undefined) this.#byName.getOrInsertComputed(name, () => violation);

@@ -60,11 +60,15 @@ export class Damage implements TraceListener {
   }
 
   /** Something has failed at a node. Whatever is still waiting at that moment may have been given up. */
-  onFailure(node: string, time: Micros): void {
+  onFailure(node: string, time: Micros, waitedSince = time): void {
     if (this.#harmless.size === 0) return;
     // A held write, a look-up and a request of an unknown protocol wait without a call.
-    const holdsUp = (fault: StartedFault): boolean =>
-      !fault.isOfClocks && !fault.isMild && this.#retransmissions.findRecovery(fault) > time;
+    const holdsUp = (fault: StartedFault): boolean => {
+      if (fault.isOfClocks || fault.isMild) return false;
+      const endAt = this.#retransmissions.findRecovery(fault);
+      // A fault that has just ended may have used up most of a time limit.
+      return endAt > time || 2 * (endAt - Math.max(fault.from, waitedSince)) > time - waitedSince;
+    };
     this.#blame((fault) => this.#neighbourhoods.isNear(node, fault) && holdsUp(fault));
     for (const [id, { waiting, isDown }] of this.#contacts.callers) {
       if (isDown && id !== node) continue;

@@ -37,9 +37,14 @@ export class Outages implements TraceListener {
     // Other views receive the records.
   }
 
-  /** Notes that a request or a process has failed just now. @returns {@link listFaults} */
-  addFailure(node: string, time: Micros): StartedFault[] {
-    this.#damage.onFailure(node, time);
+  /**
+   * Notes that a request or a process has failed just now.
+   *
+   * @param waitedSince  The start of a request whose time limit has run out.
+   * @returns {@link listFaults}
+   */
+  addFailure(node: string, time: Micros, waitedSince?: Micros): StartedFault[] {
+    this.#damage.onFailure(node, time, waitedSince);
     const faults = this.listFaults(node, time);
     for (const fault of faults) this.#lastFailures.set(fault, time);
     return faults;
