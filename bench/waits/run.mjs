@@ -80,7 +80,7 @@ const JOBS = {
       for (const seed of ["1", "2", "3", "4"]) runs.push(await time(scenario, seed));
       assert(runs.every(({ result }) => result.outcome === "holds"));
       const sum = (read) => runs.slice(1).reduce((total, run) => total + read(run), 0);
-      const msEach = (1_000 * sum(({ seconds }) => seconds)) / sum(({ result }) => result.counts.messages);
+      const msEach = (1_000 * sum(({ seconds }) => seconds)) / sum(({ result }) => result.counts.sent);
       lines.push(`${msEach.toFixed(2)} ms for a message with ${count} nodes`);
     }
     return lines.join(", ");
