@@ -65,9 +65,11 @@ export class DrawnRuns implements SearchStrategy {
       needsScale && hasProjectNodes(template.scenario) ? await measureScale(template, faultless) : faultless;
     let base = drawVariations(template, seed);
     if (needsScale) base = withStaggeredBoots(base, seed);
-    if (needsScale && mayChangeLoad && cluster !== undefined) {
+    if (needsScale && cluster !== undefined) {
       const isPlain = turn.generator === DENSE || turn.turn < listHands(this.subject).opening;
-      const world = drawWorld(base, cluster, isPlain ? undefined : new Rng(seed).open("search/world"));
+      const random = isPlain ? undefined : new Rng(seed).open("search/world");
+      // The data is also judged under the load as it is written.
+      const world = mayChangeLoad ? drawWorld(base, cluster, random) : base.input;
       base = recheck(base, withPromises(base, cluster, world));
     }
     return drawRun(this.subject, turn, { seed, branch, base, survey, mayChangeLoad });
