@@ -67,7 +67,7 @@ describe("seen damage", () => {
     const folder = open("orders");
     folder.check("run best-effort.yaml --update", 0, "no-lost-work: shop POST /orders → stats POST /events");
     folder.check("run best-effort.yaml --strict", 1);
-    const costs = folder.read("best-effort.accepted").replace(/ {4}fails:\n.*\n.*\n/, "");
+    const costs = folder.read("best-effort.accepted").replace(/ {4}fails:\n( {6}.*\n)+/, "");
     expect(costs).not.toContain("no-lost-work");
     folder.write("best-effort.accepted", costs.replace(/revision: \d+/, "revision: 3"));
     folder.check("run best-effort.yaml", 0, "1 known failure");

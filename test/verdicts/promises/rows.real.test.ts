@@ -95,6 +95,7 @@ faults: [{ kind: restart, node: n2, how: stop, down: 100ms, run: ./v2.cjs, at: 2
   expect((await folder.runWarm("run app/upgrade.yaml")).text).toMatch(/n1 +json\.name: "n1"[^]*n3 +json\.name: "n3"/);
   expect(await folder.runWarm("explore app/s.yaml --runs 12 --bail --shrink-for 1s --no-report")).toMatchObject({
     code: 1,
-    text: expect.stringContaining("upgrade"),
+    // Only the second version gives that answer.
+    text: expect.stringContaining("POST /work got 404"),
   });
 });
