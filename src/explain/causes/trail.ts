@@ -66,9 +66,13 @@ export class Trail {
     const knowing = [...asked].filter(({ node }) => this.#seen.some((step) => this.#has(step, node)));
     const ends = earliest.length > 0 ? earliest : knowing.flatMap((life) => this.#findReturn(life));
     const minority = this.#countMinority();
-    const isAlone = minority === 1 && this.#subject.checker !== PROMISE_WORDS.agree.rule;
+    const { checker, violation } = this.#subject;
+    const hasFailed = violation.anomaly?.operations.some(
+      ({ outcome, value }) => outcome !== "ok" && String(value) === lost,
+    );
+    const isAlone = minority === 1 && checker !== PROMISE_WORDS.agree.rule && hasFailed !== true;
     const alone = isAlone ? findLoneAcknowledgement(this.#reader, this.#subject, ends[0]?.time ?? 0) : [];
-    const isUnsent = this.#subject.checker === PROMISE_WORDS.agree.rule && ends.length === 0;
+    const isUnsent = checker === PROMISE_WORDS.agree.rule && ends.length === 0;
     return { ends, ways: isUnsent ? [...asked].flatMap((life) => this.#findAttempt(life)) : alone, minority };
   }
 

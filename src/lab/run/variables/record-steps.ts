@@ -150,7 +150,9 @@ export class StepRecorder {
       own.entry = this.#create(kind, seen, life, holds);
       return own.entry;
     }
-    return kind === "return" && (holds & ~Holds.unknown) === 0 ? undefined : this.#create(kind, seen, life, holds);
+    // A number may be the limit of a condition.
+    const isIdle = (holds & ~Holds.unknown) === 0 && typeof value !== "number";
+    return kind === "return" && isIdle ? undefined : this.#create(kind, seen, life, holds);
   }
 
   #onRead(read: Access, life: Life): Step | undefined {
