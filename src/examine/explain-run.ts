@@ -68,7 +68,7 @@ async function addNeeds(
   const hasWrittenFaults = result.faults.length > 0 && readShrinking(result) === undefined;
   const related = hasWrittenFaults && result.outcome === "violated" ? findRelated() : undefined;
   if (related === undefined) return result;
-  // The run without faults is also the contrast of a service's answers, so it keeps its records if those will be read.
+  // The run without faults also shows how an interrupted request would have gone on, so it keeps its records if those will be read.
   if (addCode !== undefined && trace !== undefined && isComparable(related.loaded, trace)) await findControl(related);
   return markNeededFaults({ ...related.failed, result }, { signal: related.signal, cache: related.cache });
 }
@@ -271,24 +271,17 @@ async function explain(
 ): Promise<Explanation | undefined> {
   const { buildRequestLog } = await import("../explain/request-log.ts");
   const { explainViolation } = await import("../explain/explain.ts");
-  const { compareAnswers } = await import("../explain/contrast.ts");
   const { origins } = trace;
   if (origins === undefined) return undefined;
   const log = buildRequestLog({ result, trace });
   const first = explainViolation({ result, log, origins }, SHOWN);
-  const hasNumberedCall = first?.rows.some(({ type, number }) => type === "call" && number !== undefined) === true;
+  if (first === undefined || first.pattern !== undefined) return first;
+  const hasNumberedCall = first.rows.some(({ type, number }) => type === "call" && number !== undefined);
   const passing = hasNumberedCall && isComparable(related.loaded, trace) ? await findPassingRun(related) : undefined;
-  if (first === undefined || passing === undefined) return first;
+  if (passing === undefined) return first;
   const calm = buildRequestLog(passing);
   const sources = { ...passing.trace.origins?.sources, ...origins.sources };
-  const explanation =
-    (first.pattern === undefined
-      ? explainViolation({ result, log, origins: { ...origins, sources }, calm }, SHOWN)
-      : undefined) ?? first;
-  const differences = compareAnswers(explanation, log, calm);
-  return differences.length === 0
-    ? explanation
-    : { ...explanation, contrast: { run: "same seed, no fault", differences } };
+  return explainViolation({ result, log, origins: { ...origins, sources }, calm }, SHOWN) ?? first;
 }
 
 /** The same seed without its faults, if it has any and then passes. */

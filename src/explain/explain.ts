@@ -125,7 +125,6 @@ export function explainViolation(run: ExplainedLog, disclosure: Disclosure): Exp
     },
     excerpts: disclosure.isBare ? [] : cutExcerpts(rows, origins.sources),
     ...(remedy !== undefined && { remedy }),
-    ...(!disclosure.isBare && result.explanation?.contrast && { contrast: result.explanation.contrast }),
   };
 }
 

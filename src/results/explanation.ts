@@ -76,6 +76,7 @@ export interface Explanation {
   /** Name of the rule, and its message unless the title has it. */
   readonly rule: { readonly name: string; readonly message: string; readonly time: Micros };
   readonly excerpts: readonly Excerpt[];
+  /** Only in results that 0.14 and earlier have stored. */
   readonly contrast?: Contrast;
   /** Up to version 0.14, for each fault that was left out of a further run, by its id: whether the failure then disappeared. */
   readonly trials?: Readonly<Record<string, "needed" | "unneeded">> | undefined;

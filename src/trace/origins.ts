@@ -126,6 +126,8 @@ export interface CodeFact {
   readonly path?: string;
   /** Set if it only gives the line of a step that the records tell. */
   readonly isAside?: true;
+  /** Set for a call with the lost value whose message never left its node. */
+  readonly isAttempt?: true;
   /** Set if its step should name the message that the node was handling. */
   readonly isDecision?: true;
 }

@@ -47,19 +47,15 @@ export interface StepCall {
   test: Step | undefined;
 }
 
-/** How often something happened before the first fault. */
-export interface Rhythm<Event = Step> {
+/** How often a variable was written before the first fault. */
+export interface Rhythm {
   count: number;
   longestGap: Micros;
-  last: Event;
+  last: Step;
 }
 
 /** The rest before the fault is a gap too, so that a burst at the start is no rhythm. */
-export function addBeat<Event extends { readonly time: Micros }>(
-  rhythm: Rhythm<Event>,
-  event: Event,
-  faultAt: Micros,
-): void {
+export function addBeat(rhythm: Rhythm, event: Step, faultAt: Micros): void {
   const gap = Math.min(event.time, faultAt) - rhythm.last.time;
   if (gap > 0 && event.time < faultAt) rhythm.count++;
   rhythm.longestGap = Math.max(rhythm.longestGap, gap);
@@ -98,8 +94,6 @@ export interface Step {
 export interface StepLog {
   /** In the order of the run. */
   readonly steps: readonly Step[];
-  /** The calls of each function in each process. */
-  readonly rhythms: readonly Rhythm[];
   /** Set if the log became full. */
   readonly fullAt: Micros | undefined;
   show(step: Step): string | undefined;

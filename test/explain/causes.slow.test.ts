@@ -11,6 +11,7 @@ async function explain(yaml: string, program: string) {
   const folder = mkdtempSync(join(tmpdir(), "faultline-causes-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, "a.mjs"), program);
+  writeFileSync(join(folder, "client.mjs"), readFileSync("bench/causes/systems/shardkv/client.mjs"));
   writeFileSync(join(folder, "case.yaml"), yaml);
   const { result, trace } = await explainRun(await runFile(join(folder, "case.yaml")));
   const text = result.outcome === "violated" ? formatAccount(result) : "";
@@ -68,8 +69,9 @@ describe("the trail of a value", () => {
 
   it("ends at a message that was lost, which is a step with an arrow. The fix passes.", async () => {
     const { result, text } = await runStore(PARTITION, STORE.replace("setTimeout(send, 500, peer, change)", "{}"));
-    const step = result.account!.steps.find(({ marks }) => marks[0]?.type === "message");
-    expect(step!.text).toMatch(/^r(\d) sends .* to r(?!\1)\d, which is dropped, and 7\d{6} never gets there\.$/);
+    const step = result.account!.steps.find(({ marks }) => marks.some(({ type }) => type === "message"));
+    expect(step!.text).toMatch(/^r(\d) tries to send 7\d{6} to r(?!\1)\d in send\(\)\. It never gets there\.$/);
+    expect(text.match(/dropped|never gets there/g)).toHaveLength(1);
     expect(text).toMatch(/ It sends the answer 200 \{.*\}\.$/m);
     expect(text).not.toContain("remedy");
     expect(text).toMatch(/code +\S*a\.mjs:11 /);
@@ -105,6 +107,61 @@ describe("a node that has stopped taking in its messages", () => {
     ).replace("createServer(async", "const hasRestarted = performance.timeOrigin > Date.UTC(2026, 0, 1, 0, 0, 1);\n$&");
     const { text } = await runStore("{ kind: kill, node: r1, at: 2s, for: 100ms }", deaf);
     expect(text).toMatch(/r1 receives 7\d{6} from r2, but its code never sees it\./);
+  });
+});
+
+/** n1 has the entries. `serve` is the rest of the handler, which may answer with `local()`. */
+const createRegister = (serve: string) => `import { createServer } from "node:http";
+import { text } from "node:stream/consumers";
+const entries = new Map();
+let isServing = process.env.ID === "n1";
+createServer(async (request, response) => {
+  const { method, url } = request;
+  const body = (await text(request)) || undefined;
+  const answer = (status, json) => response.writeHead(status).end(JSON.stringify(json));
+  const local = () => {
+    const key = url.split("/")[2];
+    if (method === "PUT") entries.set(key, JSON.parse(body).value);
+    if (method === "DELETE") entries.delete(key);
+    answer(200, { value: entries.get(key) ?? null });
+  };
+  ${serve}
+}).listen(8000);`;
+
+const runRegister = (fault: string, target: string, program: string) =>
+  explain(
+    `nodes: [{ name: n, count: 2, run: a.mjs, env: { ID: "{id}" } }]
+workload: [{ kind: register, client: ./client.mjs, target: ${target}, keys: 1, clients: 2, rate: 10/s, until: 4s }]
+checks: [linearizable]
+faults: [${fault}]`,
+    program,
+  );
+
+describe("a node that only passes an operation on", () => {
+  it("is skipped, so that the steps name the node with the entry", async () => {
+    const program = createRegister(`if (isServing) return local();
+  const passed = await fetch("http://n1:8000" + url, { method, body }).catch(() => {});
+  answer(passed?.status ?? 503, (await passed?.json()) ?? { error: "n1 is down" });`);
+    const { text } = await runRegister("{ kind: kill, node: n1, at: 2600ms, for: 10ms }", "n2", program);
+    expect(text).toMatch(/n1 acknowledges the write of (\d+) .*n1 restarts without \1,.*n1 returns nil/s);
+    expect(text).not.toMatch(/n2 (acknowledges the write|returns)/);
+  });
+});
+
+describe("a node that begins to serve without the last write", () => {
+  it("has the flag that let it serve, and the handover that it gave up on", async () => {
+    const program = `${createRegister(`if (url === "/handover") return (isServing = false), answer(200, [...entries]);
+  if (isServing) local();
+  else answer(503, { error: "not serving" });`)}
+async function takeOver() {
+  const handover = await fetch("http://n1:8000/handover", { signal: AbortSignal.timeout(300) }).catch(() => {});
+  for (const [key, value] of (await handover?.json()) ?? []) entries.set(key, value);
+  isServing = true;
+}
+if (!isServing) setTimeout(takeOver, 2000);`;
+    const fault = "{ kind: partition, shape: links, links: [[n2, n1]], at: 1500ms, for: 3s }";
+    const { text } = await runRegister(fault, "n", program);
+    expect(text).toMatch(/n2 stops waiting for n1, which its call has not reached\.\n.* n2 sets isServing to true/);
   });
 });
 
@@ -193,35 +250,5 @@ setInterval(() => { try { assert(Date.now() - began < 3000 || ${condition}, "all
     expect((await run('readFileSync("starts").length === 1')).text).toMatch(
       /The fault at 1\.000 s is needed: .* 1 other fault is not needed\./,
     );
-  });
-});
-
-describe("a stall", () => {
-  it("names the link and the function that went quiet", async () => {
-    const program = `import { createServer } from "node:http";
-let isFresh = false, seenAt = 0;
-async function beat() {
-  const answer = await fetch("http://" + process.env.PEERS + ":8000", { signal: AbortSignal.timeout(300) }).catch(() => {});
-  if (answer === undefined) return;
-  await answer.text();
-  setTimeout(beat, 200);
-}
-createServer((_, response) => { seenAt = performance.now(); response.end(); }).listen(8000);
-setTimeout(beat, 200);
-function warmUp() { seenAt = performance.now(); }
-for (let i = 0; i < 6; i++) setTimeout(warmUp, 100 + 10 * i);
-setTimeout(warmUp, 2500);
-setInterval(() => { isFresh = performance.now() - seenAt < 1000; }, 100);`;
-    const yaml = `nodes: [{ name: n, count: 2, run: a.mjs, env: { PEERS: "{peers}" }, observe: { fresh: { variable: isFresh } } }]
-faults: [{ kind: partition, shape: isolate, node: n1, at: 2s, for: 2s }]
-checks: [{ eventually: { state: { fresh: true }, within: 3s } }]
-duration: 10s`;
-    const { text } = await explain(yaml, program);
-    expect(text).toMatch(
-      /n\d sends data to n\d for the last time before the failure\. Until the fault it did so at least every 2\d\d ms/,
-    );
-    expect(text).not.toContain("warmUp");
-    expect(text).toMatch(/runs beat\(\) for the last time .* This time answer === undefined is true\./);
-    expect(text).toMatch(/a\.mjs:5 /);
   });
 });

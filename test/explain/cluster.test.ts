@@ -70,13 +70,6 @@ describe("a stale read behind a partition", () => {
     expect(headline).toBe('n2 returned "none" after a write of "one" was acknowledged');
   });
 
-  it("names the lines of the write and the read, and skips the helper that they share", () => {
-    expect(run.result.clusterExplanation?.code.map(({ line, role }) => `${line} ${role}`)).toEqual([
-      "9 n1 acknowledges the write",
-      "6 n2 serves the read",
-    ]);
-  });
-
   it("keeps the explanation of a service in its result, and does not print it", () => {
     const { explanation, ...without } = run.result;
     expect(explanation?.rule.name).toBe("linearizable");

@@ -24,7 +24,6 @@ describe("an explanation", () => {
   it("names an effect that happened twice at the handler's line", async () => {
     const explanation = await explain("blind-retry", [{ kind: "reset", at: { after: "api -> pay POST /charges" } }]);
     expect(explanation).toMatchObject({ pattern: "effect-twice" });
-    expect(explanation.contrast).toBeUndefined();
     expect(explanation.title).toMatch(/^POST \/charges took effect twice for o\d+$/);
     expect(placesOf(explanation.rows.filter(({ isBad }) => isBad))).toEqual(["blind-retry.js:7"]);
     expect(explanation.excerpts[0]?.lines.find(({ number }) => number === 7)?.text).toContain("retry(3");
@@ -38,13 +37,6 @@ describe("an explanation", () => {
     expect(explanation.title).toBe("Half-done work in POST /orders: accepted, but never done: id0");
     expect(explanation.columns.map(({ note }) => note)).toEqual(["", "retry of A"]);
     expect(placesOf(explanation.rows.filter(({ type }) => type === "unsent"))).toEqual(["dual-write.js:9"]);
-  });
-
-  it("compares with the run without faults where a step got another answer there", async () => {
-    const { contrast } = await explain("check-then-act", [
-      { kind: "pause", at: { before: "api -> cache SET coupon:*" }, for: "2s" },
-    ]);
-    expect(contrast?.differences[0]).toEqual({ what: "B's GET at check-then-act.js:8", here: "nil", there: "used" });
   });
 
   it("lists the commands of a transaction before the call that commits them", async () => {

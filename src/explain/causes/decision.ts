@@ -9,9 +9,9 @@ import type { Operation, ReadSubject } from "./subject.ts";
 import { isOfLeadership } from "./takeovers.ts";
 
 /** Earlier gaps that make a rhythm. */
-export const GAPS_MIN = 3;
+const GAPS_MIN = 3;
 /** Something is overdue after this multiple of its longest gap. */
-export const OVERDUE = 2;
+const OVERDUE = 2;
 const VARIABLES_MAX = 2;
 
 /**

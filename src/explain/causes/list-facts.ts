@@ -6,7 +6,6 @@
 // 2. `relays.ts` skips a node that only passed an operation on. `trail.ts` looks for the value on r1, and finds the line that replaced it.
 // 3. `takeovers.ts` finds the change of leader behind each answer, and `decision.ts` a condition that read an old value.
 //    If none of that explains the answer, `handovers.ts` finds what let r1 serve, and the message that should have brought the write.
-// 4. If the failure is a stall, `silences.ts` finds what stopped with the fault.
 //
 // Nothing is rated. If no question has an answer, there is no fact.
 import { formatSeconds } from "../../text/units.ts";
@@ -17,7 +16,6 @@ import type { VariableLog } from "../../trace/variables.ts";
 import { findCount, findLastChange, findOutdated, listLastWrites } from "./decision.ts";
 import { findMissedHandover, findPermission } from "./handovers.ts";
 import { findRelayed } from "./relays.ts";
-import { listSilences } from "./silences.ts";
 import { StepReader } from "./step-reader.ts";
 import type { Operation, ReadSubject, Subject } from "./subject.ts";
 import { listTakeovers } from "./takeovers.ts";
@@ -53,7 +51,7 @@ export function readSteps(
 function listFacts(reader: StepReader, subject: ReadSubject): CodeFact[] {
   const { wrong, write, violation } = subject;
   const [answer] = wrong;
-  if (answer === undefined) return listSilences(reader, subject);
+  if (answer === undefined) return [];
   const takeovers = listChanges(reader, subject);
   const outdated = wrong.map((own) => findOutdated(reader, own, subject)).find(({ length }) => length > 0) ?? [];
   if (write !== undefined) {
@@ -67,16 +65,17 @@ function listFacts(reader: StepReader, subject: ReadSubject): CodeFact[] {
     if (permission === undefined) return [...known, ...outdated, ...takeovers];
     const ofWriter = write.answer.node === permission.node ? [] : findPermission(reader, write, subject);
     const missed = findMissedHandover(permission.record, subject);
-    return [...known, permission, ...missed, ...ofWriter];
+    // A timeout has the record of the change that it leads to, so only this order puts it first.
+    const handover = missed[0]?.isDecision === true ? [permission, ...missed] : [...missed, permission];
+    return [...known, ...handover, ...ofWriter];
   }
   const place = violation.facts?.["place"];
   const changes = wrong.flatMap((own) => {
     if (typeof place === "string") return listLastWrites(reader, own, place);
     return own.answer.kind === "state" && own.answer.origin === "program" ? findLastChange(reader, own) : [];
   });
-  const silences = violation.facts?.isUnserved === true ? listSilences(reader, subject) : [];
   const isNews = ({ time, node }: CodeFact): boolean => !changes.some((one) => one.time === time && one.node === node);
-  return [...changes, ...(typeof place === "string" ? [] : outdated), ...takeovers.filter(isNews), ...silences];
+  return [...changes, ...(typeof place === "string" ? [] : outdated), ...takeovers.filter(isNews)];
 }
 
 /** The takeovers behind the wrong answers, and behind the write if another node has acknowledged it. */

@@ -68,7 +68,7 @@ export class Trail {
     const minority = this.#countMinority();
     const { checker, violation } = this.#subject;
     const hasFailed = violation.anomaly?.operations.some(
-      ({ outcome, value }) => outcome !== "ok" && String(value) === lost,
+      ({ outcome, value }) => outcome !== "ok" && (value === lost || value === Number(lost)),
     );
     const isAlone = minority === 1 && checker !== PROMISE_WORDS.agree.rule && hasFailed !== true;
     const alone = isAlone ? findLoneAcknowledgement(this.#reader, this.#subject, ends[0]?.time ?? 0) : [];
@@ -136,7 +136,8 @@ export class Trail {
       (holds & Holds.lost) !== 0 &&
       lines.some(({ file, line }) => file === place.file && place.line <= line && line <= place.lastLine);
     const call = this.#seen.find((step) => step.life.node !== node && isCall(step));
-    return call ? [this.#reader.tell(call, `tries to send ${this.#value} to ${node}{}. It never gets there`)] : [];
+    const fact = call && this.#reader.tell(call, `tries to send ${this.#value} to ${node}{}. It never gets there`);
+    return fact ? [{ ...fact, isAside: true, isAttempt: true }] : [];
   }
 
   /** True if the wrong answer has read the variable that a step has changed. @param bits  What that read must have held. */

@@ -14,7 +14,7 @@ import {
 import { formatCount, listWords, sentence } from "../../text/words.ts";
 import { formatLength } from "../diagnosis.ts";
 import type { ClusterRun } from "./cluster-run.ts";
-import type { ClusterCore, CodeReference } from "./core.ts";
+import type { ClusterCore } from "./core.ts";
 import { describeReceipt, findHandled, isSecondCopy } from "./decisions.ts";
 import {
   describeService,
@@ -80,7 +80,7 @@ export function describeContradiction(anomaly: Contradiction, run: ClusterRun): 
     contest: wrong.includes(start) ? undefined : { write: start.service, wrong: wrong.map(({ service }) => service) },
     missers: spread?.marks.filter((mark) => mark.fate !== "delivered" && !isInference(mark)).map(({ node }) => node),
     stranded: write && spread?.isStranded === true ? nameChange(write.operation) : undefined,
-    code: listCode(write, culprit),
+    code: [],
   };
 }
 
@@ -249,11 +249,4 @@ function createHeadline(
     if (one.operation === operation && text.startsWith(`${asked} `)) text = service.node + text.slice(asked.length);
   }
   return text;
-}
-
-function listCode(write: Served | undefined, culprit: Served): CodeReference[] {
-  return (write?.service.answer === undefined ? [] : [write, culprit]).flatMap(
-    ({ operation, service: { node, answer } }) =>
-      answer === undefined ? [] : { record: answer, role: `${node} ${nameAnswer(operation)}`, needsOwnLine: true },
-  );
 }

@@ -19,6 +19,7 @@ import { AUDITOR, listNeededFaults } from "../../results/findings.ts";
 import type { RunResult } from "../../results/result.ts";
 import type { Trace } from "../../trace/trace.ts";
 import { FaultEffects } from "../../results/why/fault-effects.ts";
+import { lastUpTo } from "../../results/why/slice.ts";
 import { WorldLog } from "../../results/why/world-log.ts";
 import { buildRequestLog, type RequestLog } from "../request-log.ts";
 
@@ -170,14 +171,7 @@ export class ClusterRun {
 
   /** The place of a time among the records: after all those that are not later. */
   findMoment(time: Micros): Moment {
-    let low = 0;
-    let high = this.trace.count;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if (this.trace.time(middle) > time) high = middle;
-      else low = middle + 1;
-    }
-    return { time, record: low - 1 };
+    return { time, record: lastUpTo(this.trace, time) };
   }
 
   /** The record that cut a link, if that is cut at a moment. */

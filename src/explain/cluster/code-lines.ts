@@ -24,15 +24,14 @@ export function findCodeLines(references: readonly CodeReference[], origins: Ori
     )
     .map(preferProject);
   const lines: CodeLine[] = [];
-  for (const [i, { role, mayBeHelper = false, isAside = false, needsOwnLine, isClock }] of references.entries()) {
+  for (const [i, { role, mayBeHelper = false, isAside = false, isClock }] of references.entries()) {
     const stack = stacks[i] ?? [];
     const others = stacks.filter((other, j) => j !== i && !isSameStack(other, stack));
     const isShared = (frame: SourceLine, depth: number): boolean =>
       others.some((other) => other.some((one) => isSameLine(one, frame))) ||
       ((mayBeHelper || others.length === 0) && depth < measureHelper(stack, messages));
     const place = stack.find((frame, depth) => !isShared(frame, depth)) ?? stack[0];
-    const isCommon = stacks.some((other, j) => j !== i && isSameStack(other, stack)) || stack.every(isShared);
-    if (place === undefined || (needsOwnLine === true && isCommon)) continue;
+    if (place === undefined) continue;
     const source = Object.hasOwn(sources, place.file) ? (sources[place.file] as string) : "";
     const same = lines.findIndex((line) => isSameLine(line, place));
     const [own = "", ...next] = source.split("\n").slice(place.line - 1, place.line + 2);

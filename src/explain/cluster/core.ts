@@ -17,8 +17,6 @@ export interface CodeReference {
   readonly stack?: readonly SourceLine[] | undefined;
   /** True if its innermost line says little when several lines call it, as that of a function `send` does. */
   readonly mayBeHelper?: boolean;
-  /** True if it says nothing without a line that the other references lack, as where one line answers all requests. */
-  readonly needsOwnLine?: boolean;
 }
 
 /** A write, and the answers that contradict it. */

@@ -33,7 +33,7 @@ export function nameMessage(record: MessageRecord, run: ClusterRun): string {
   const { decoders } = findRunCatalog(run.result);
   const decoded = decodeRecord(decoders, decodeRecords(run), decodeRecords(run).record(sent.id));
   if (decoded?.stream !== undefined) return quoteMessage(decoded.text);
-  const segment = findSegments(run).get(sent.id);
+  const segment = segmentsByRun.getOrInsertComputed(run, findSegments).get(sent.id);
   if (segment !== undefined) {
     const call = quote(describeCall(segment.call, { isBare: false }, "brief"));
     return segment.isAnswer ? `the answer to ${call}` : call;
@@ -106,8 +106,6 @@ function quote(text: string): string {
 }
 
 function findSegments(run: ClusterRun): Segments {
-  const known = segmentsByRun.get(run);
-  if (known !== undefined) return known;
   const segments = new Map<RecordId, { call: Call; isAnswer: boolean }>();
   const tracker = new CallTracker(findRunCatalog(run.result).decoders);
   tracker.listen((call, phase) => {
@@ -120,6 +118,5 @@ function findSegments(run: ClusterRun): Segments {
     if (!segments.has(sent)) segments.set(sent, { call, isAnswer });
   });
   replayTrace(run.trace, [tracker]);
-  segmentsByRun.set(run, segments);
   return segments;
 }

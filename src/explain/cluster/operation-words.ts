@@ -80,10 +80,9 @@ export function describeService(operation: CitedOperation, { hasArrived }: { rea
   return `returns ${shorten(show(value), 3 * VALUE_MAX)}${key === undefined ? "" : ` for ${nameKey(key, f)}`}`;
 }
 
-/** The part of a line of code that answers an operation: `serves the read`. */
+/** What a node does when an operation succeeds: `serves the read`. */
 export function nameAnswer(operation: CitedOperation): string {
-  const { f, outcome } = operation;
-  if (outcome !== "ok") return `refuses the ${f}`;
+  const { f } = operation;
   if (f === "acquire") return "grants the lock";
   if (f === "generate") return "returns the id";
   return isReadOperation(operation)

@@ -163,7 +163,5 @@ function showLine({ fields }: PointRecord): string {
 const stripped = new WeakMap<PointRecord, string>();
 
 function readLine(line: PointRecord): string {
-  const text = stripped.get(line) ?? stripLogPrefix(String(line.fields["text"]));
-  stripped.set(line, text);
-  return text;
+  return stripped.getOrInsertComputed(line, () => stripLogPrefix(String(line.fields["text"])));
 }

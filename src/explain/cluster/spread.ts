@@ -256,7 +256,7 @@ function isLate({ fate, to }: MessageMark, write: Service): boolean {
 }
 
 /** `; n2 receives it, but n1's message to n3 is dropped`. */
-function describeSpread(
+export function describeSpread(
   marks: readonly MessageMark[],
   { service, down }: { readonly service: Service; readonly down: readonly string[] },
 ): string {

@@ -4,16 +4,18 @@ import type { AccountStep, MessageMark, Moment } from "../../results/cluster-exp
 import { PROMISE_WORDS } from "../../results/promises.ts";
 import type { Verdict } from "../../results/verdict.ts";
 import { sentence } from "../../text/words.ts";
-import type { InvokeRecord, RecordId, SentRecord } from "../../trace/record.ts";
+import type { InvokeRecord, SentRecord } from "../../trace/record.ts";
 import { findOperation } from "../causes/subject.ts";
 import { describeGroup } from "./anomaly-steps.ts";
 import { momentOf, type ClusterRun } from "./cluster-run.ts";
+import { tellFact } from "./code-steps.ts";
 import type { ClusterCore } from "./core.ts";
+import { HANDLING_US } from "./decisions.ts";
 import { nameMessage, quoteContent } from "./message-names.ts";
 import { readInvocation, readOperation } from "./named-records.ts";
 import { findWrittenValue } from "./operation-words.ts";
 import { findService, type Service } from "./served-operations.ts";
-import { followWrite } from "./spread.ts";
+import { describeSpread, followWrite } from "./spread.ts";
 import { toToken } from "./value-search.ts";
 
 interface Sighting {
@@ -102,14 +104,16 @@ export function addPromisedWrite(core: ClusterCore, { checker, violation }: Verd
   const drop = spread.marks.find(
     ({ node, fate }) => checker === PROMISE_WORDS.agree.rule && node === reader.node && fate === "dropped",
   );
-  const loss = (drop === undefined ? [] : [drop]).map((mark): AccountStep => {
-    const text = `${mark.sender} sends ${nameMessage(run.trace.record(mark.from.record) as SentRecord, run)} to ${mark.node}, which is dropped, and ${value} never gets there.`;
-    return { ...mark.from, text, marks: [{ ...mark, text: `${value} is lost` }] };
-  });
-  const others = spread.marks.filter((mark) => mark !== drop);
+  const drops = drop === undefined ? [] : spread.marks.filter(({ fate }) => fate === "dropped");
+  const others = spread.marks.filter((mark) => !drops.includes(mark));
+  const way = drop === undefined ? spread.text : describeSpread(others, { service, down: [] });
+  const loss = describeLoss(drop, value, run).map((step) => ({
+    ...step,
+    marks: [...step.marks, ...drops.filter((mark) => mark !== drop)],
+  }));
   const addSpread = (step: AccountStep): AccountStep =>
     step.record === facts["acknowledged"]
-      ? { ...step, text: `${step.text.replace(/\.$/, "")}${spread.text}.`, marks: [...step.marks, ...others] }
+      ? { ...step, text: `${step.text.replace(/\.$/, "")}${way}.`, marks: [...step.marks, ...others] }
       : step;
   return {
     ...core,
@@ -117,15 +121,19 @@ export function addPromisedWrite(core: ClusterCore, { checker, violation }: Verd
     damage: { from: service.from, to: service.to },
     holders: spread.holders,
     contest: { write: service, wrong: [reader] },
-    code: drop === undefined ? [] : [{ record: findSending(drop, run), role: `${drop.sender} sends the lost message` }],
+    code: drop === undefined ? [] : [{ record: drop.from.record, role: `${drop.sender} sends the lost message` }],
   };
 }
 
-/** A retransmission has no line of code, so the last message on its link that has one stands for it. */
-function findSending({ sender, node, from }: MessageMark, { trace }: ClusterRun): RecordId {
-  const isOnLink = (sent: SentRecord): boolean => sent.id <= from.record && sent.node === sender && sent.to === node;
-  const known = trace.origins?.messages?.map(
-    ({ records }) => records.findLast((id) => isOnLink(trace.record(id) as SentRecord)) ?? -1,
-  );
-  return Math.max(-1, ...(known ?? []));
+/** The one step about a message with the value that did not arrive. */
+function describeLoss(drop: MessageMark | undefined, value: string, run: ClusterRun): AccountStep[] {
+  const attempt = run.trace.origins?.facts?.find(({ isAttempt }) => isAttempt);
+  const told = attempt && tellFact(attempt);
+  if (drop === undefined) return told ? [told] : [];
+  const marks = [{ ...drop, text: `${value} is lost` }];
+  // A call that waits behind an earlier segment has no record, and what is dropped later is that segment.
+  if (told && drop.from.time - told.time > HANDLING_US) return [{ ...told, marks: [...told.marks, ...marks] }];
+  const name = nameMessage(run.trace.record(drop.from.record) as SentRecord, run);
+  const text = `${drop.sender} sends ${name} to ${drop.node}, which is dropped, and ${value} never gets there.`;
+  return [{ ...drop.from, text, marks, ...(told?.place && { place: told.place }) }];
 }

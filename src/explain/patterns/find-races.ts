@@ -1,4 +1,5 @@
 // A race begins with a read that missed another request's change. The later writes of the two decide its kind.
+import { countWhile } from "../../service/timeline.ts";
 import { nameSession, type PatternName } from "../../trace/calls/call.ts";
 import type { LoggedRequest } from "../request-log.ts";
 import { highestOf, lowerOf, RELEVANCE, type Relevance } from "../relevance.ts";
@@ -117,18 +118,14 @@ class RaceFinder {
   #listMissed(read: DataAccess, end: number): DataAccess[] {
     if (read.mode === "unknown" || (read.mode !== "read" && !tookEffect(read))) return [];
     const changes = this.#changes.get(read.target) ?? [];
-    let low = 0;
-    let high = changes.length;
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((changes[middle]?.visibleAt ?? 0) > read.at) high = middle;
-      else low = middle + 1;
-    }
+    const first = countWhile(changes, ({ visibleAt = 0 }) => visibleAt <= read.at);
     // A read that waited for a row's lock has seen the change of its holder, although its answer may precede that of the commit.
     const holder = read.isLocking === true ? read.step.call.waited?.holder : undefined;
     const isSeen = ({ step }: DataAccess): boolean =>
       holder !== undefined && nameSession(step.call) === nameSession(holder);
-    return changes.slice(low, low + CHANGES_MAX).filter((change) => (change.visibleAt ?? 0) < end && !isSeen(change));
+    return changes
+      .slice(first, first + CHANGES_MAX)
+      .filter((change) => (change.visibleAt ?? 0) < end && !isSeen(change));
   }
 
   /** @param other  The accesses of the request whose change was missed. */

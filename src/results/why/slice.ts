@@ -326,7 +326,7 @@ function endOf(trace: Trace, { record, related = [], time }: Violation): RecordI
 }
 
 /** The last record at or before a time. */
-function lastUpTo(trace: Trace, time: Micros): RecordId {
+export function lastUpTo(trace: Trace, time: Micros): RecordId {
   let low = 0;
   let high = trace.count;
   while (low < high) {

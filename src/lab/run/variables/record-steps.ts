@@ -1,5 +1,5 @@
 // Keeps those steps of the project's code that bear on a failure. Of all others it keeps a summary: the last write of each variable,
-// and the rhythm of each function.
+// and the rhythm of its writes.
 import { relative, resolve } from "node:path";
 import { isObject, readField } from "../../../data/read-safely.ts";
 import {
@@ -46,7 +46,6 @@ export class StepRecorder {
   readonly #places = new Map<StepSite, StepPlace>();
   readonly #calls = new WeakMap<Call, StepCall>();
   readonly #cells = new WeakMap<object, Map<unknown, Rhythm>>();
-  readonly #rhythms: Map<StepPlace, Rhythm>[] = [];
   readonly #kept: Step[] = [];
   /** Inside a node, the working directory is that of the node. */
   readonly #folder = resolve(".");
@@ -63,8 +62,6 @@ export class StepRecorder {
   createListener(node: string): StepListener {
     const { kernel } = this.#cluster;
     const life: Life = { node, startedAt: kernel.now };
-    const rhythms = new Map<StepPlace, Rhythm>();
-    this.#rhythms.push(rhythms);
     let event: Step[] = [];
     /** The arguments of the call that is about to begin. */
     let passed: Step[] = [];
@@ -82,10 +79,7 @@ export class StepRecorder {
         if (!isOn()) return;
         const step = this.#onValue(kind, { site, call, value }, life);
         if (step === undefined) return;
-        if (kind === "enter") {
-          this.#beat(rhythms, this.#findPlace(site), step);
-          link(step, passed);
-        }
+        if (kind === "enter") link(step, passed);
         passed =
           kind === "pass"
             ? [...passed.filter(({ place }) => place.text === step.place.text), step].slice(-ARGUMENTS_MAX)
@@ -120,10 +114,8 @@ export class StepRecorder {
   }
 
   finish(disclosure: Disclosure): StepLog {
-    const rhythms = this.#rhythms.flatMap((own) => [...own.values()]);
     return {
       steps: this.#kept.sort((a, b) => a.index - b.index),
-      rhythms,
       fullAt: this.#fullAt,
       show({ kind, value, place, path, set }) {
         if (value === undefined || kind === "catch") return value?.toString();
@@ -208,7 +200,7 @@ export class StepRecorder {
     };
   }
 
-  #beat<Key>(rhythms: Map<Key, Rhythm>, key: Key, step: Step): void {
+  #beat(rhythms: Map<unknown, Rhythm>, key: unknown, step: Step): void {
     const rhythm = rhythms.getOrInsertComputed(key, () => ({ count: 0, longestGap: 0, last: step }));
     if (rhythm.last.time > step.life.startedAt + START_UP) addBeat(rhythm, step, this.#inquiry.faultAt);
     else rhythm.last = step;
