@@ -173,3 +173,10 @@ describe.each([ELECTION, RATES])("the example $name", (example) => {
     expect(page.texts("#coverage summary .dim")).toEqual([`${reached} of ${total} situations reached`]);
   });
 });
+
+it("shows the facts of a cluster on the page of its storms", OPTIONS, () => {
+  const folder = createExample(ELECTION, "plan: { kinds: [partition] }");
+  expect(folder.run("sweep app.yaml --seeds 1..2").code).toBe(0);
+  const facts = readPage(folder.read("reports/sweep-app/index.html")).texts(".known-facts li");
+  expect(facts.join("\n")).toMatch(/^Writers of n: one [^]*^Failover: /m);
+});

@@ -1,4 +1,5 @@
 // What a table, a sweep or a search has tested, in the one shape that the page shows.
+import { addFacts } from "../../suite/hits.ts";
 import type { IncidentTable, TestedSystem } from "../../report/suite/suite-model.ts";
 import { findPropertyState, type Property } from "../../results/properties.ts";
 import { describeStorms, type StormTotals } from "../../results/storms.ts";
@@ -39,7 +40,9 @@ export interface SweptVariant {
 export function describeTestedSweep(name: string, variants: readonly SweptVariant[]): TestedSystem {
   const [{ swept, table }] = variants as [SweptVariant];
   const tally = variants.map(({ statistics }) => statistics).reduce((a, b) => addStatistics(a, b));
-  const systems = variants.flatMap((variant) => variant.swept.system ?? variant.statistics.system ?? []);
+  const systems = variants.flatMap(
+    ({ swept, statistics: { system, facts = [] } }) => swept.system ?? (system && addFacts(system, facts)) ?? [],
+  );
   const { facts = [], unjudged = [] } = systems[0] ?? {};
   const learned = sortRows(tally.learned ?? {}).flatMap(([rule]) =>
     listLearned(tally, rule).map((fact) => sentence(describeLearned(rule, fact))),

@@ -211,7 +211,8 @@ async function runTrial(
   const facts = needsFacts ? await strategy.listFacts?.() : undefined;
   const whole = {
     ...tally,
-    ...system.read(result, place, facts ?? []),
+    ...system.read(result, place),
+    ...(facts?.[0] !== undefined && { facts }),
     ...coverage,
     ...endless,
     ...(trial.droppedVariation !== undefined && { unvaried: { runs: 1, place, seed, note: trial.droppedVariation } }),

@@ -12,6 +12,7 @@ import type { ShownSetting } from "../../lab/scenario/model.ts";
 import { addDistributions, type Distributions } from "./distribution.ts";
 import { type Property, sumProperties, isOfScenario } from "../../results/properties.ts";
 import { sumStorms, type StormFacts, type StormTotals } from "../../results/storms.ts";
+import type { FactLine } from "../../model/describe.ts";
 import { sumHits, type KnownSystem, type SystemHits } from "../../results/system.ts";
 
 /** So many storms of a scenario are kept one by one. */
@@ -45,6 +46,8 @@ export interface RunStatistics {
   readonly hits?: SystemHits;
   /** In a sweep: its system, as the run of the first seed has shown it. */
   readonly system?: KnownSystem;
+  /** The facts about that system, which a later seed has measured. */
+  readonly facts?: readonly FactLine[];
   /** In a sweep that draws its faults. */
   readonly storms?: SweptStorms;
   /** In a search: the first run that has reached each goal of `progress.ts`. */
@@ -234,6 +237,7 @@ export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics
   const unvaried = addNoted(a.unvaried, b.unvaried);
   const endless = addNoted(a.endless, b.endless);
   const system = a.system ?? b.system;
+  const facts = a.facts ?? b.facts;
   return {
     runs: a.runs + b.runs,
     outcomes: addCounts(a.outcomes, b.outcomes),
@@ -246,6 +250,7 @@ export function addStatistics(a: RunStatistics, b: RunStatistics): RunStatistics
     ...((a.properties ?? b.properties) && { properties: sumProperties([a.properties, b.properties]) }),
     ...((a.hits ?? b.hits) && { hits: sumHits([a.hits ?? [], b.hits ?? []].flat()) }),
     ...(system && { system }),
+    ...(facts && { facts }),
     ...((a.storms ?? b.storms) && { storms: addStorms([a.storms ?? [], b.storms ?? []].flat()) }),
     ...((a.firstRuns ?? b.firstRuns) && { firstRuns: addFirstRuns(a.firstRuns, b.firstRuns) }),
     ...((a.families ?? b.families) && {

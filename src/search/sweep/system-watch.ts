@@ -8,7 +8,6 @@ import { addFacts, findShape, listHits } from "../../suite/hits.ts";
 import { ServiceWatch } from "../../suite/incidents/storms.ts";
 import type { TraceListener } from "../../trace/listeners.ts";
 import type { RunStatistics } from "./statistics.ts";
-import type { FactLine } from "../../model/describe.ts";
 
 interface WatchOptions {
   /** A sweep has no survey. A listener for each message slows a run down, so only the first seed of a scenario has one. */
@@ -37,18 +36,14 @@ export class SystemWatch {
       });
   }
 
-  read(
-    { faults, seed }: RunResult,
-    place: RunNumber,
-    facts: readonly FactLine[],
-  ): Pick<RunStatistics, "hits" | "system" | "storms"> {
+  read({ faults, seed }: RunResult, place: RunNumber): Pick<RunStatistics, "hits" | "system" | "storms"> {
     const { readsLinks, writtenFaults } = this.#options;
     const traffic = [...this.#receivers].flatMap(([from, all]) => [...all].map((to): SystemLink => [from, to]));
     const isStorm = faults.some(({ id }) => writtenFaults?.has(id) === false);
     const storm = isStorm && this.#service.read(faults.filter(({ touched }) => touched > 0).length);
     return {
       hits: listHits(this.#scenario, faults),
-      ...(readsLinks && { system: addFacts(findShape(this.#scenario, traffic), facts) }),
+      ...(readsLinks && { system: addFacts(findShape(this.#scenario, traffic), []) }),
       ...(storm && { storms: { ...countStorm(storm), first: [{ ...storm, place, seed }] } }),
     };
   }
