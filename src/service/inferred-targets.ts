@@ -32,7 +32,9 @@ export function inferTargets(scenario: Scenario): RunHooks {
       cluster.findHolder = (key) => findHolder(readView(leasesView), key, cluster.kernel.now);
       if (!needsLeader) return;
       // A leader whose followers pass writes on shows only by its messages.
-      const messages = new LeaderWatch(scenario.nodeList.memberIds, { acknowledgements: [] });
+      // A server that its replicas share is the hub of their messages too, and no leader.
+      const peers = [...scenario.nodeList.clusters.values()].filter(({ length }) => length > 1).flat();
+      const messages = new LeaderWatch(peers, { acknowledgements: [] });
       cluster.trace.listen(messages);
       cluster.findSoloWorker = (candidates) =>
         readView(soloWorkersView).findLeader(candidates) ??
