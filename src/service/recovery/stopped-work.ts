@@ -65,14 +65,22 @@ async function isCuredByRestart(suspicion: Suspicion, work: RegularWork): Promis
 
 /** If only received messages have stopped: the writes that they lead to without faults, all of which then go on. */
 async function listSurvivingEffects({ runs, all }: Suspicion, stalls: readonly Stall[]): Promise<string[]> {
-  if (!stalls.every(({ work, silence }) => work.operation === "messages from" && silence !== undefined)) return [];
+  const silent = stalls.filter(({ work, silence }) => work.operation === "messages from" && silence !== undefined);
+  const others = stalls.filter((stall) => !silent.includes(stall));
+  // Their sender goes on calling the same server, which answers that it has reached nobody.
+  const isOfSender = ({ work, silence }: Stall): boolean =>
+    silence?.isStillTried === true && silent.some((own) => own.work.latest.peer === work.latest.peer);
+  if (!others.every(isOfSender)) return [];
   const { value: followers } = await runs.readBaseline(FOLLOWERS);
   // A queue writes through scripts, which count as upkeep.
   const writes = all.filter(({ type }) => type === "effect" || type === "write" || type === "upkeep");
-  const lists = stalls.map(({ work }) =>
+  const lists = silent.map(({ work }) =>
     writes.filter(({ id }) => followers?.get(`${work.cluster} ${work.name}`)?.has(id) === true),
   );
-  return lists.some((list) => list.length === 0) ? [] : [...new Set(lists.flat().map(({ label }) => label))];
+  const hasStopped = ({ id }: RegularWork): boolean => others.some(({ work }) => work.id === id);
+  return lists.some((list) => list.length === 0 || list.some(hasStopped))
+    ? []
+    : [...new Set(lists.flat().map(({ label }) => label))];
 }
 
 interface Evidence {
