@@ -164,7 +164,7 @@ export class CheckerSet {
    * Lets the rules consult further runs, one at a time. Call it after the last record, and before {@link finish}.
    *
    * @param options.soughtRule  Ends that as soon as this rule is known not to be violated.
-   * @param options.mayStayOpen  True for a rule that need not be judged once another one is broken.
+   * @param options.mayStayOpen  True for a rule that need not be judged once another one is broken, unless the scenario names it.
    * @param options.isJudgedLater  True for a rule that cannot be judged yet.
    */
   async consult(runs: OtherRuns, endTime: Micros, options: ConsultOptions = {}): Promise<void> {
@@ -191,7 +191,10 @@ export class CheckerSet {
       if (rule.isDone || rule.target.consult === undefined) continue;
       if (sought.length > 0 && sought.every((own) => own.isJudged && !this.#isBroken(own))) return;
       const { name } = rule.checker;
-      const own = mayStayOpen?.(name) === true ? withFinalVerdict(runs, () => findOtherBroken(name)) : runs;
+      const own =
+        mayStayOpen?.(name) === true && !this.#named.includes(rule.checker)
+          ? withFinalVerdict(runs, () => findOtherBroken(name))
+          : runs;
       try {
         await rule.target.consult(own, endTime, hasFailed());
       } catch (error) {

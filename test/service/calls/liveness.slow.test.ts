@@ -76,7 +76,11 @@ describe("recovers", () => {
   it.each<[string, Setting, RegExp]>([
     ["/ok", { checks: "[recovers]" }, /^holds/],
     ["/stays-broken", { env: "UNTIL: 40000" }, /^violated: user → api GET \/stays-broken always succeeded .* with 500/],
-    ["/stays-silent", { env: "UNTIL: 40000, TIMEOUT: 1000" }, /^violated: .*no answer in time/],
+    [
+      "/stays-silent",
+      { env: "UNTIL: 40000, TIMEOUT: 1000", checks: "[all, recovers]" },
+      /^violated: .*no answer in time/,
+    ],
     ["/stays-broken", { checks: "[recovers]" }, /^inconclusive: .*such calls until 33.000 s/],
     ["/stays-broken", { checks: "[{ recovers: { bound: 1s } }]" }, /^violated/],
     ["/stays-broken", { env: "UNTIL: 40000", fault: "{ kind: kill, node: cache1, at: 2s }" }, /^not-exercised/],
