@@ -60,11 +60,13 @@ export function findOutdated(
     );
   if (read?.set === undefined) return [];
   const test = findTest(read) as Step;
-  const { name } = read.set.place;
+  const caller = reader.findCaller(test);
+  const call = caller && caller.place.file !== test.place.file && reader.tell(caller, `calls ${caller.place.name}()`);
   const words = `finds that ${reader.describeTest(test)}{}. It has not changed ${read.place.text} since ${formatSeconds(read.set.time)}`;
   return [
-    { ...reader.tell(read.set, `sets ${name}`), isAside: true },
+    { ...reader.tell(read.set, `sets ${read.set.place.name}`), isAside: true },
     reader.tell(test, words, `relies on ${read.place.text}`),
+    ...(call ? [{ ...call, isAside: true } as const] : []),
   ];
 }
 

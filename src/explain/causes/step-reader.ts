@@ -48,6 +48,12 @@ export class StepReader {
     return outer?.entry === undefined ? [] : this.listCallers(outer.entry);
   }
 
+  /** The nearest call from another file, or else the nearest. The file of a log or a table seldom makes the decision. */
+  findCaller(step: Step): Step | undefined {
+    const callers = this.listCallers(step);
+    return callers.find(({ place }) => place.file !== step.place.file) ?? callers[0];
+  }
+
   /** `at < newest is true (newest = 12)` */
   describeTest(test: Step): string {
     // The step of `map.has(key)` has the entry, which is not what that call returns.

@@ -197,8 +197,7 @@ export class Trail {
 
   /** With the call that led to it, since the function that changes a table seldom decides to. */
   #tellChange(write: Step, words: string): CodeFact[] {
-    const callers = this.#reader.listCallers(write);
-    const caller = callers.find(({ place }) => place.file !== write.place.file) ?? callers[0];
+    const caller = this.#reader.findCaller(write);
     const call = caller && this.#reader.tell(caller, `calls ${caller.place.name}() for that`);
     const change: CodeFact = { ...this.#reader.tell(write, words), isDecision: true };
     return call ? [change, { ...call, isAside: true }] : [change];
@@ -244,11 +243,8 @@ function findLoneAcknowledgement(reader: StepReader, subject: ReadSubject, until
   if (store === undefined || own.some((step) => step.life.node !== write?.answer.node && step.time < until)) return [];
   if (!own.some((step) => isStored(step) && isReplicated(reader.log.showPath(step) ?? "", step.time, subject)))
     return [];
-  const callers = reader.listCallers(store);
-  // The file of the store is mostly that of a log or a table, which knows nothing of other nodes.
-  const caller = callers.find(({ place }) => place.file !== store.place.file) ?? callers[0];
   const words = `acknowledges ${lost} before any other node has seen it`;
-  return [{ ...reader.tell(caller ?? store, words), isAside: true }];
+  return [{ ...reader.tell(reader.findCaller(store) ?? store, words), isAside: true }];
 }
 
 /** True if most of the earlier values in that variable's collection were on several nodes. A migration copies only the last ones. */

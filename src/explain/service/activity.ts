@@ -64,8 +64,5 @@ const known = new WeakMap<RequestLog, Activity>();
 /** @returns `undefined` if no node runs a Node.js file. */
 export function readActivity(run: RecordedRun): Activity | undefined {
   if (listServices(run.result).length === 0) return undefined;
-  const log = buildRequestLog(run);
-  const activity = known.get(log) ?? new Activity(run);
-  known.set(log, activity);
-  return activity;
+  return known.getOrInsertComputed(buildRequestLog(run), () => new Activity(run));
 }
