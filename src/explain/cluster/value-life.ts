@@ -117,7 +117,7 @@ export function addPromisedWrite(core: ClusterCore, { checker, violation }: Verd
       : step;
   return {
     ...core,
-    steps: [...steps.map(addSpread), ...loss, ...(spread.catchUp ? [spread.catchUp] : [])],
+    steps: [...steps.map(addSpread), ...loss, ...(loss.length === 0 && spread.catchUp ? [spread.catchUp] : [])],
     damage: { from: service.from, to: service.to },
     holders: spread.holders,
     contest: { write: service, wrong: [reader] },
@@ -135,5 +135,5 @@ function describeLoss(drop: MessageMark | undefined, value: string, run: Cluster
   if (told && drop.from.time - told.time > HANDLING_US) return [{ ...told, marks: [...told.marks, ...marks] }];
   const name = nameMessage(run.trace.record(drop.from.record) as SentRecord, run);
   const text = `${drop.sender} sends ${name} to ${drop.node}, which is dropped, and ${value} never gets there.`;
-  return [{ ...drop.from, text, marks, ...(told?.place && { place: told.place }) }];
+  return [{ ...drop.from, text, marks, ...(told?.place && { text: told.text, place: told.place }) }];
 }
