@@ -7,8 +7,13 @@ import type { Trace } from "../trace/trace.ts";
 import { describeBeliefs } from "./beliefs/describe-beliefs.ts";
 import { listCausalSteps } from "./causal-steps.ts";
 import type { FailedRun } from "./failed-run.ts";
+import { findSurprisingLoss } from "./surprising-losses.ts";
 
-const CONTRIBUTORS: readonly ((run: FailedRun) => Contribution | undefined)[] = [listCausalSteps, describeBeliefs];
+const CONTRIBUTORS: readonly ((run: FailedRun) => Contribution | undefined)[] = [
+  listCausalSteps,
+  findSurprisingLoss,
+  describeBeliefs,
+];
 
 /** @returns the same run if it has an account, or if no rule has failed. */
 export function addAccount<Run extends { readonly result: RunResult; readonly trace?: Trace | undefined }>(
