@@ -4,7 +4,7 @@ import type { ShellContext } from "../commands/shell-context.ts";
 import { findMissingProgram } from "../programs/command-nodes.ts";
 import { CAN_RUN_COMMANDS } from "../real-node.ts";
 import { findMain, hasProcess, type ServiceDraft } from "../processes.ts";
-import { findRouteInCode } from "../project.ts";
+import { ADMIN_PAGE, findRouteInCode } from "../project.ts";
 import { createBalancer, findFreeName, OPEN_PROGRAM, type FrontService, type NodeDraft } from "../stack-draft.ts";
 import { readCompose, type ComposeProject, type Service } from "../../../lab/scenario/compose/compose-file.ts";
 import { parseGoDuration } from "../../../lab/scenario/compose/service-node.ts";
@@ -214,7 +214,7 @@ class ComposeStack {
       const { command, variables } = services.get(key) as Service;
       // One file may also be two services. Without a balancer, only like settings show that they are replicas.
       const settings = gateway === undefined ? [command, Object.keys(variables).sort()] : [];
-      return JSON.stringify([findMain(process?.actions ?? [])?.file ?? key, port, settings]);
+      return JSON.stringify([findMain(process?.actions ?? [])?.file ?? key, port, settings, ADMIN_PAGE.test(key)]);
     };
     const keys = front ? [...services.keys()].filter((key) => describe(key) === describe(front.name)) : [];
     const taken = [...services.keys()].map((name) => ({ name }));
