@@ -158,6 +158,7 @@ export const SCENARIO = {
   explore: { settle: "1s" },
   checks: ["beacons-lit"],
   skipChecks: ["linearizable"],
+  judgeAll: true,
   protectedCalls: [],
   allowErrors: true,
   strict: true,
