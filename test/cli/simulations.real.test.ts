@@ -90,7 +90,9 @@ interface Made {
 
 /** Runs a command. @returns its exit code, and each simulation with its simulated time. */
 function run(line: string): { readonly code: number | null; readonly made: Made[] } {
-  const { code, stderr } = faultline(folder.path, [...line.split(" "), "--reporter", "verbose"]);
+  // What an earlier command has kept would hide the runs that this one needs.
+  const env = { FAULTLINE_MODEL_CACHE: "off" };
+  const { code, stderr } = faultline(folder.path, [...line.split(" "), "--reporter", "verbose"], env);
   const rows = [...stderr.matchAll(/^ {2}(.+), seed \S+ +(\d+\.\d) +\d+\.\d$/gm)];
   return { code, made: rows.map(([, purpose, seconds]) => ({ purpose: purpose!, seconds: Number(seconds) })) };
 }
