@@ -1,6 +1,6 @@
 // The plumbing that the clusters in Node.js share: a durable log, and JSON over HTTP, TCP and UDP.
 import { createSocket } from "node:dgram";
-import { appendFileSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { appendFileSync, fsyncSync, ftruncateSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { createServer as createHttpServer, request } from "node:http";
 import { connect, createServer as createTcpServer } from "node:net";
 import { hostname } from "node:os";
@@ -18,7 +18,10 @@ export function openLog() {
   const sync = () => exitOnError(() => fsyncSync(file));
   sync();
   fsyncSync(openSync(".", "r"));
-  const lines = readFileSync("log.jsonl", "utf8").split("\n").slice(0, -1);
+  const bytes = readFileSync("log.jsonl");
+  const lines = String(bytes).split("\n");
+  // A power loss may have torn the last line.
+  if (lines.pop() !== "") ftruncateSync(file, bytes.lastIndexOf("\n") + 1);
   const write = (record) => exitOnError(() => appendFileSync(file, `${JSON.stringify(record)}\n`));
   const save = (record) => {
     write(record);

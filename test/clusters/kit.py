@@ -25,6 +25,10 @@ class Durable(dict):
         os.fsync(self.file.fileno())
         self.file.seek(0)
         lines = self.file.readlines()
+        # A power loss may have torn the last line.
+        if lines and not lines[-1].endswith("\n"):
+            lines.pop()
+            self.file.truncate(sum(map(len, lines)))
         super().__init__(json.loads(lines[-1]) if lines else first)
 
     def save(self, **changes):
