@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { join, posix, relative } from "node:path";
 import { rolldown } from "rolldown";
-import { transformSync } from "rolldown/utils";
+import { minify, transformSync } from "rolldown/utils";
 import { toCachedChunk } from "./cached-chunks.mjs";
 import { assignChunks } from "./chunks.mjs";
 import { withDirectImports } from "./direct-imports.mjs";
@@ -16,7 +16,7 @@ import { listRequireEntries } from "./require-entries.mjs";
 import { failOnWarning } from "./warnings.mjs";
 
 /** Packages that most commands load, or of which we use a small part. All others stay imports. */
-const BUNDLED = /^(d3-node|d3-scale|d3-shape|diff|pure-rand|seedrandom|yaml|yargs|zod)(\/|$)/;
+const BUNDLED = /^(d3-scale|d3-shape|diff|dockerfile-ast|pure-rand|seedrandom|tar|yaml|yargs|zod)(\/|$)/;
 /** Code of programs and components. It has chunks of its own, so that `stack-frames.ts` can recognise a frame by its file. */
 const PROGRAM = /^(components|ports|live|programs)\/(?!define-program\.)/;
 /** Entry points that every run loads. */
@@ -38,8 +38,8 @@ const CACHED_SIZE_MIN = 80_000;
  */
 const NEVER_CACHED =
   /^((components|ports|live|programs)\/(?!define-program)|packages\/zod\/|sim\/node\/(api\/|loader\/hosted-program))/;
-/** A CommonJS file that is loaded by its path, at the first call of a function of `Math`. */
-const MATH = "sim/node/patches/math-library.cjs";
+/** A CommonJS file that a module loads by its path when it first needs the packages behind it. */
+const LIBRARY = /-library\.cjs$/;
 /** Stands for the path from a chunk to dist until the chunk is known. */
 const DIST = "__DIST__";
 
@@ -50,10 +50,8 @@ const DIST = "__DIST__";
  */
 export async function bundlePackage(root, replaced = new Map()) {
   const src = join(root, "src");
-  const sources = readdirSync(src, { recursive: true })
-    .map(withSlashes)
-    .filter((path) => /(?<!\.d)\.ts$/.test(path) && !path.startsWith("report/viewer/"))
-    .toSorted();
+  const paths = readdirSync(src, { recursive: true }).map(withSlashes).toSorted();
+  const sources = paths.filter((path) => /(?<!\.d)\.ts$/.test(path) && !path.startsWith("report/viewer/"));
   const pathInDist = (id) =>
     id.startsWith(src)
       ? withSlashes(relative(src, id)).replace(/\.ts$/, ".js")
@@ -86,8 +84,8 @@ export async function bundlePackage(root, replaced = new Map()) {
       },
       keepPlaces(pathInDist),
       leanYargs,
-      leanD3Node,
       dropUnusedHelper,
+      shortenLocalNames,
     ],
   });
   const generated = await bundle.generate({
@@ -110,22 +108,30 @@ export async function bundlePackage(root, replaced = new Map()) {
   const holds = (file, isWanted) => file.moduleIds?.some((id) => isWanted(pathInDist(id))) === true;
   const loader = output.find((file) => holds(file, (path) => path === CHUNK_LOADER[0])).fileName;
   const isCached = (file) => file.code?.length >= CACHED_SIZE_MIN && !holds(file, (path) => NEVER_CACHED.test(path));
-  const math = await bundleMath(root);
+  const libraries = await Promise.all(
+    paths.filter((path) => LIBRARY.test(path)).map((path) => bundleLibrary(root, path)),
+  );
   return new Map([
-    [MATH, math.code],
+    ...libraries.map(({ path, code }) => [path, code]),
     ...output.map((file) => [file.fileName, isCached(file) ? toCachedChunk(file, loader) : (file.code ?? file.source)]),
     ...listRequireEntries(exports),
     [".npmignore", formatIgnoreFile(output, plan.roots)],
-    ["packages/LICENSES.txt", formatLicences([...output, math].flatMap((file) => file.moduleIds ?? []))],
+    ["packages/LICENSES.txt", formatLicences([...output, ...libraries].flatMap((file) => file.moduleIds ?? []))],
     ["packages/yargs/locales/en.json", readFileSync(join(root, "node_modules/yargs/locales/en.json"), "utf8")],
   ]);
 }
 
-async function bundleMath(root) {
-  const bundle = await rolldown({ cwd: root, input: join(root, "src", MATH), platform: "node", onLog: failOnWarning });
-  const { output } = await bundle.generate({ format: "cjs", comments: false, minify: true });
+async function bundleLibrary(root, path) {
+  const bundle = await rolldown({
+    cwd: root,
+    input: join(root, "src", path),
+    platform: "node",
+    onLog: failOnWarning,
+    plugins: [leanD3Node],
+  });
+  const { output } = await bundle.generate({ format: "cjs", comments: false, keepNames: true, minify: true });
   await bundle.close();
-  return output[0];
+  return { path, code: output[0].code, moduleIds: output[0].moduleIds };
 }
 
 /** Loading begins at an export of the package, or at a script: a module that exports nothing and that nothing imports statically. */
@@ -212,6 +218,19 @@ const dropUnusedHelper = {
   name: "unused-helper",
   renderChunk: (code) =>
     code.includes("__name(") ? null : { code: code.replace(/^import \{ __name \} from .*/m, ""), map: null },
+};
+
+/**
+ * Local and private names are a sixth of the code. Functions and public methods keep theirs, and components keep all for a user's
+ * debugger. Take this plugin out to read a profile.
+ */
+const shortenLocalNames = {
+  name: "local-names",
+  renderChunk(code, { fileName }) {
+    if (!/\/?(engine|package)-\w+\.js$/.test(fileName)) return null;
+    const mangle = { toplevel: false, keepNames: true };
+    return minify(fileName, code, { compress: false, mangle, codegen: { removeWhitespace: false }, sourcemap: true });
+  },
 };
 
 function withSlashes(path) {

@@ -65,11 +65,12 @@ const NAMED_VALUES = {
   FaultOrigin: "word, moment or duration",
   FaultLength: "duration or [duration, duration]",
   FaultState: "state",
+  Target: "target",
 };
 
 /** Describes the values of a field. */
 export function takes(schema) {
-  const name = schema.name ?? schema.id;
+  const name = schema.name ?? schema.id ?? schema.$ref?.split("/").at(-1);
   if (Object.hasOwn(NAMED_VALUES, name)) return NAMED_VALUES[name];
   if (schema.names !== undefined) return schema.names === "host" ? "host" : "node";
   if (schema.name !== undefined || (schema.$ref !== undefined && schema.type === undefined)) return "any value";
@@ -80,9 +81,7 @@ export function takes(schema) {
   const variants = schema.anyOf ?? schema.oneOf;
   if (variants !== undefined) {
     if (variants.some((variant) => variant.properties?.shape !== undefined)) return "a partition without times";
-    const words = [...new Set(variants.map(takes))].join(" or ");
-    // That map is a target too, by its state.
-    return words === "target or map" ? "target" : words;
+    return [...new Set(variants.map(takes))].join(" or ");
   }
   if (Array.isArray(schema.type)) return "text";
   switch (schema.type) {

@@ -67,7 +67,9 @@ describe("the bundle", () => {
       expect(
         sections.find((section) => section.includes(`== ${name} `)),
         name,
-      ).toMatch(/Permission is hereby granted|Permission to use|Redistribution and use|Apache License/);
+      ).toMatch(
+        /Permission is hereby granted|Permission to use|Redistribution and use|Apache License|Blue Oak Model License/,
+      );
   });
 
   it("explains a wrong option in English in any locale", () => {

@@ -7,7 +7,7 @@ export function listSources(url: string): string[] {
   if (!url.startsWith("file:")) return [url];
   const path = fileURLToPath(url);
   const inPackage = (file: string): string => relative(".", file).replaceAll("\\", "/");
-  if (!inPackage(path).startsWith("dist/")) return [inPackage(path)];
+  if (!inPackage(path).startsWith("dist/") || path.endsWith("-library.cjs")) return [inPackage(path)];
   // A file without a map only re-exports, or holds the bundler's helpers.
   if (!existsSync(`${path}.map`)) return [];
   const { sources } = JSON.parse(readFileSync(`${path}.map`, "utf8")) as { sources: string[] };

@@ -88,9 +88,8 @@ describe("compiled code on disk", () => {
     symlinkSync(resolve("node_modules"), join(DIST, "../node_modules"));
     for (const name of readdirSync(DIST, { recursive: true, encoding: "utf8" }).filter((one) => one.endsWith(".js"))) {
       const text = readFileSync(join(DIST, name), "utf8");
-      const head = "function rewriteModule(text) {";
-      if (text.includes(head))
-        writeFileSync(join(DIST, name), text.replace(head, `$& text = text.replace("late1", "other");`));
+      const head = /function rewriteModule\((\w+)\) \{/;
+      if (head.test(text)) writeFileSync(join(DIST, name), text.replace(head, `$& $1 = $1.replace("late1", "other");`));
     }
     await run();
     expect((await run({ DIST })).printed[0]).toMatch(/^v1 other common1 /);

@@ -17,6 +17,11 @@ const entries = Object.keys(exports)
   .filter((name) => !name.endsWith(".json"))
   .map((name) => `faultline${name.slice(1)}`);
 
+function measureFolder(path: string) {
+  const files = readdirSync(path, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  return files.reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0);
+}
+
 beforeAll(() => {
   mkdirSync(modules);
   expect(run(folder.path, ["tar", "-xzf", pack()])).toEqual({ code: 0, text: "" });
@@ -31,13 +36,14 @@ it("brings its own copies of its dependencies, so that none takes the place of a
   expect(Object.keys(dependencies).filter((name) => !own.includes(name))).toEqual(["fast-check"]);
 });
 
-it("takes at most 29 MB once it is installed, with all that it brings", () => {
+it("unpacks to at most 18 MB", () => {
+  expect(measureFolder(installed) + measureFolder(bundled)).toBeLessThanOrEqual(18_000_000);
+});
+
+it("takes at most 21 MB once it is installed, with all that it brings", () => {
   const project = emptyProject(join(folder.path, "project"));
   expect(install(project, pack())).toMatchObject({ code: 0 });
-  const entries = readdirSync(join(project, "node_modules"), { recursive: true, withFileTypes: true });
-  const files = entries.filter((entry) => entry.isFile());
-  const bytes = files.reduce((sum, { parentPath, name }) => sum + statSync(join(parentPath, name)).size, 0);
-  expect(bytes).toBeLessThanOrEqual(29_000_000);
+  expect(measureFolder(join(project, "node_modules"))).toBeLessThanOrEqual(21_000_000);
 });
 
 it("has components that need no other package", () => {

@@ -15,7 +15,7 @@ const UNUSED = [
   "sim/node/loader/modules.ts",
   "report/suite/",
   "report/write-report.ts",
-  "node_modules/d3-node/",
+  "-library.cjs",
   "packs/command/",
   "packs/component-rules/receipts/pack.ts",
   "packs/http/",
@@ -36,7 +36,6 @@ const UNUSED = [
   "output/console/sweep",
   "node_modules/jiti/",
   "node_modules/fast-check/",
-  "node_modules/acorn/",
   "node_modules/yargs/",
 ];
 

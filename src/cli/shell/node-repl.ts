@@ -1,6 +1,7 @@
 // A REPL in the process of a node that runs a Node.js file. Node's own would evaluate its lines outside the simulation.
 import { inspect } from "node:util";
-import { parse, type ModuleDeclaration, type Pattern, type Statement } from "acorn";
+import type { ModuleDeclaration, Pattern, Statement } from "acorn";
+import { parse } from "../../sim/node/loader/acorn.ts";
 import type { Micros } from "../../trace/record.ts";
 import { formatDuration } from "../../text/units.ts";
 import { stderr, stdout } from "../../output/console/output.ts";

@@ -1,3 +1,7 @@
+import { createRequire } from "node:module";
+
+type Library = typeof import("d3-node");
+
 /** An element of a picture; every call of `append` makes a child and returns it. */
 export interface SvgElement {
   append(name: string): SvgElement;
@@ -21,7 +25,7 @@ export interface SvgRenderer {
  * element may need its interface in scripts/bundle/lean-d3-node.mjs.
  */
 export async function loadSvgRenderer(
-  load: () => Promise<typeof import("d3-node")> = () => import("d3-node"),
+  load = (): Library | Promise<Library> => createRequire(import.meta.url)("./d3-node-library.cjs") as Library,
 ): Promise<SvgRenderer> {
   const { D3Node } = await load();
   return {

@@ -1,4 +1,5 @@
-import { parse, type AnyNode } from "acorn";
+import type { AnyNode } from "acorn";
+import { parse } from "../../sim/node/loader/acorn.ts";
 
 /** A place inside a worker loop. */
 export interface LoopPlace {

@@ -46,15 +46,16 @@ const stateTargetSchema = z
   .record(z.string(), z.union([z.string(), z.number(), z.boolean()], { error: A_STATE }))
   .refine((state) => Object.keys(state).length === 1, { error: A_STATE });
 
-export const targetSchema = z
-  .codec(z.union([namedTargetSchema, stateTargetSchema], { error: "a node, or a role" }), namedTargetSchema, {
-    decode: (target) =>
-      typeof target === "string" ? target : formatStateTarget(...(Object.entries(target)[0] as [string, string])),
-    encode: (target) => target,
-  })
-  .describe(
-    `A node, a group, or one of ${[...ROLES, PRIMARY].join(", ")}, random(k), program(NAME) (all nodes with this program), holder(KEY) (the node that holds this lock), a state such as { "role>2": primary } (the running nodes in it), and at a call ${CALL_ROLES.join(" or ")}. Of another fault, cut.node means its victims, cut.peers the other members of their cluster, and cut.peer one of those. With several clusters, leader(NAME) and its relatives select one. Roles are resolved at the start of the fault.`,
-  );
+const writtenTargetSchema = z.union([namedTargetSchema, stateTargetSchema], { error: "a node, or a role" }).meta({
+  id: "Target",
+  description: `A node, a group, or one of ${[...ROLES, PRIMARY].join(", ")}, random(k), program(NAME) (all nodes with this program), holder(KEY) (the node that holds this lock), a state such as { "role>2": primary } (the running nodes in it), and at a call ${CALL_ROLES.join(" or ")}. Of another fault, cut.node means its victims, cut.peers the other members of their cluster, and cut.peer one of those. With several clusters, leader(NAME) and its relatives select one. Roles are resolved at the start of the fault.`,
+});
+
+export const targetSchema = z.codec(writtenTargetSchema, namedTargetSchema, {
+  decode: (target) =>
+    typeof target === "string" ? target : formatStateTarget(...(Object.entries(target)[0] as [string, string])),
+  encode: (target) => target,
+});
 
 export function formatStateTarget(key: string, value: string): Target {
   return `state(${key}=${value})`;

@@ -1,5 +1,6 @@
 // What each line of a JavaScript or TypeScript file declares and uses, from its syntax tree.
-import { parse, type AnyNode, type Node, type Pattern, type Token } from "acorn";
+import type { AnyNode, Node, Pattern, Token } from "acorn";
+import { parse } from "../../sim/node/loader/acorn.ts";
 import { withoutTypes, isTypeScript } from "../../sim/node/loader/typescript.ts";
 import { namesOf } from "../../sim/node/loader/scan.ts";
 import type { Block, FileText } from "./hunks.ts";

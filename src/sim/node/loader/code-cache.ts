@@ -19,8 +19,6 @@ const STORE_BYTES_MAX = 256 * 1_024 * 1_024;
 const WORTH_SAVING = 50_000;
 /** Stripping the types of a character takes about as long as compiling this many. */
 const TRANSLATION_WEIGHT = 100;
-/** Together with the code in this folder, these packages decide what a file becomes. */
-const PARSERS = ["acorn", "jiti"];
 
 interface Unsaved {
   readonly key: Buffer;
@@ -44,9 +42,10 @@ function openCodeCache(): CodeCache | undefined {
   try {
     const hash = createHash("sha256").update(`${process.version} ${process.arch} ${cachedDataVersionTag()}`);
     const { url } = import.meta;
+    // The code in this folder and the compiler of TypeScript decide what a file becomes.
     for (const name of readdirSync(new URL(".", url)).sort())
-      if (/(?<!\.d)\.[jt]s$/.test(name)) hash.update(readFileSync(new URL(name, url)));
-    for (const name of PARSERS) hash.update(readFileSync(createRequire(url).resolve(`${name}/package.json`)));
+      if (/(?<!\.d)\.c?[jt]s$/.test(name)) hash.update(readFileSync(new URL(name, url)));
+    hash.update(readFileSync(createRequire(url).resolve("jiti/package.json")));
     return { store: new SealedStore(join(parent, "code"), STORE_BYTES_MAX), version: hash.digest(), unsaved: [] };
   } catch {
     // A bundler has moved these files.

@@ -1,4 +1,5 @@
-import { type AnyNode, type Options, Parser, type Pattern, type Program, type Statement } from "acorn";
+import type { AnyNode, Options, Pattern, Program, Statement } from "acorn";
+import { Parser } from "./acorn.ts";
 
 export type Power = Extract<AnyNode, { type: "BinaryExpression" | "AssignmentExpression" }>;
 

@@ -4,7 +4,7 @@
 //   try { hash = require("./native-hash.js"); } catch { hash = slowHash; }      a fallback, one file further out
 //   try { serve(require(controller)); } catch (error) { report(error); }        none: a framework catches the errors of all files
 import { existsSync } from "node:fs";
-import { getLineInfo, tokenizer, tokTypes } from "acorn";
+import { getLineInfo, tokenizer, tokTypes } from "./acorn.ts";
 import { sandbox } from "../patches/sandbox.ts";
 import { captureFrames, toPath } from "./caller-file.ts";
 import { codeFile } from "./code-file.ts";

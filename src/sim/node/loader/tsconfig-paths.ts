@@ -22,7 +22,7 @@ const JS_ENDINGS = ["", ".js", ".json", `${sep}index.js`];
 
 const createSettingsCache = (): Map<string, Settings> => new Map();
 const loadLibrary = (): typeof import("get-tsconfig") =>
-  createRequire(import.meta.url)("get-tsconfig") as typeof import("get-tsconfig");
+  createRequire(import.meta.url)("./tsconfig-library.cjs") as typeof import("get-tsconfig");
 
 /**
  * Resolves a bare specifier of a TypeScript file by `paths` and `baseUrl` of the nearest `tsconfig.json`. These come

@@ -19,7 +19,7 @@ let bson: Bson | undefined;
 
 /** The package draws a random number as it loads, which must not be one of a node. */
 export function loadBson(): Bson {
-  return (bson ??= onRealMachine(() => createRequire(import.meta.url)("bson") as Bson));
+  return (bson ??= onRealMachine(() => createRequire(import.meta.url)("./bson-library.cjs") as Bson));
 }
 
 /** @throws for bytes that are not a valid document. */

@@ -44,7 +44,7 @@ const COMPARISONS: Readonly<Record<string, (a: number, b: number) => boolean>> =
 /** @returns the tree, or what was expected in its place. */
 export function parseExpression(text: string): { readonly tree: Node } | { readonly expected: string } {
   // Most scenarios have no expression, and should not wait for the parser.
-  const { parse } = createRequire(import.meta.url)("acorn") as typeof Acorn;
+  const { parse } = createRequire(import.meta.url)("../acorn-library.cjs") as typeof Acorn;
   let body: Acorn.Program["body"];
   try {
     ({ body } = parse(text, { ecmaVersion: "latest", checkPrivateFields: false }));
