@@ -77,7 +77,7 @@ incidents: { timings: 1, only: [db is down, all of db is down, db has a rolling 
   expect(text).toMatch(/✗ all of db is down[^]*1 failed, 2 survived/);
 });
 
-it("shows the status of Node.js members, and upgrades them in a search", async () => {
+it("shows the status of Node.js members, and upgrades them in a row and in a search", async () => {
   const server = (version: number) => `require("node:http").createServer(({ url }, response) => {
   if (url === "/status") return response.end(JSON.stringify({ name: process.env.ID, role: "peer" }));
   response.writeHead(${version === 1 ? 200 : 404}).end();
@@ -89,6 +89,8 @@ setInterval(() => process.env.PEERS.split(",").forEach((peer) => fetch("http://"
     "app/s.yaml": `nodes:
   - { name: n, count: 3, run: ./v1.cjs, env: { ID: "{id}", PEERS: "{peers}" }, upgrade: { run: ./v2.cjs }, status: { request: GET /status } }
 workload: [{ kind: http, target: "http://n:8000", clients: 3, rate: 3/s, until: 10s, steps: [{ request: POST /work, expect: 200 }] }]`,
+    "app/table.yaml": `extends: ./s.yaml
+incidents: { timings: 1, only: [n has a rolling restart, n is upgraded] }`,
     "app/upgrade.yaml": `extends: ./s.yaml
 faults: [{ kind: restart, node: n2, how: stop, down: 100ms, run: ./v2.cjs, at: 2s }]`,
   });
@@ -98,4 +100,20 @@ faults: [{ kind: restart, node: n2, how: stop, down: 100ms, run: ./v2.cjs, at: 2
     // Only the second version gives that answer.
     text: expect.stringContaining("POST /work got 404"),
   });
+  expect((await folder.runWarm("run app/table.yaml --no-report")).text).toMatch(
+    /✗ n is upgraded[^]*POST \/work got 404[^]*1 failed, 1 survived/,
+  );
+  folder.edit("app/v2.cjs", "404", "200");
+  expect(await folder.runWarm("run app/table.yaml --no-report")).toMatchObject({ code: 0 });
+});
+
+it("upgrades a service beside its extra replica", async () => {
+  const folder = createFolder({
+    "api.cjs": `const server = require("node:http").createServer((_, response) => response.writeHead(Number(process.env.STATUS)).end()).listen(80);
+process.on("SIGTERM", () => server.close());`,
+    "s.yaml": `nodes: [{ name: api, count: 2, run: ./api.cjs, env: { STATUS: 200 }, upgrade: { env: { STATUS: 404 } } }]
+workload: [{ kind: http, target: "http://api", rate: 2/s, steps: [{ request: GET /, expect: 200 }] }]
+incidents: { timings: 1, only: [api is deployed, api is upgraded] }`,
+  });
+  expect((await folder.runWarm("run s.yaml --no-report")).text).toMatch(/✗ api is upgraded[^]*1 failed, 1 survived/);
 });

@@ -17,6 +17,7 @@ import type { Row } from "./row.ts";
 import { CLIENTS_ROW, listServiceRows, SERVICE_NAMES } from "./service-rows.ts";
 import { listSplitRows, SPLIT_NAMES } from "./split-rows.ts";
 import { Subjects, type Dependency, type Service, type SurveyedSubject } from "./subjects.ts";
+import { listUpgrades, UPGRADE_NAME } from "./upgrades.ts";
 import { CALL_NAMES, listCallRows } from "./call-rows.ts";
 import { STORM_ROW } from "../../../lab/scenario/suite-schema.ts";
 
@@ -68,6 +69,7 @@ export function listIncidents(searched: SearchedScenario): Incident[] {
     // Clients wait for the start-up, and their set-up may not fail.
     ...(scenario.workload.length > 0 ? [] : list.ofStartUp(services, searched.survey.sites)),
   ];
+  incidents.push(...listUpgrades(scenario, incidents));
   // A dependency may be a cluster too, and both have a rolling restart.
   return incidents.filter(({ name }, i) => incidents.findIndex((other) => other.name === name) === i);
 }
@@ -78,6 +80,7 @@ export function listIncidentNames(packs: readonly Pack[]): string[] {
   const rows = [...CLUSTER_ROWS, ...DEPENDENCY_ROWS, CONTROLLER_ROW, ...ofPacks, CLIENTS_ROW];
   return [
     STORM_ROW,
+    UPGRADE_NAME,
     ...rows.map(({ name }) => name),
     ...MEMBER_NAMES,
     ...SERVICE_NAMES,
