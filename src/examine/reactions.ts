@@ -7,14 +7,13 @@ import { checkScenario } from "../lab/scenario/validate.ts";
 import { withoutPlan, withoutWrittenFaults } from "../plans/generate-plan.ts";
 import { listStartOrder } from "../lab/scenario/start-order.ts";
 import { SURVEY_SEED, type Scale, type Survey } from "../survey/survey.ts";
-import { formatDuration } from "../text/units.ts";
+import { formatDuration, SECOND } from "../text/units.ts";
 import type { Micros } from "../trace/record.ts";
 import { maskNumbers } from "./failure/failure.ts";
 import { ONE_SIMULATION } from "./run-spec.ts";
 import { RunCache } from "./runs/run-cache.ts";
 import { startRun } from "./runs/runs.ts";
 
-const SECOND: Micros = 1_000_000;
 /** The time in which the members show their usual steps, before the cut. */
 const CALM: Micros = 3 * SECOND;
 /** Redis Sentinel waits for 30 s, and a Kafka consumer's session is 45 s. */
@@ -51,12 +50,12 @@ export function measureScale(loaded: LoadedScenario, survey: Survey): Promise<Su
 /** A session that ends in silence shows no step, but its timer or its lock is known. */
 function chooseScale(reactions: readonly Micros[], { ownDurations = [], nodes }: Survey): Scale {
   const waits = [...ownDurations, ...nodes.map(({ lockMs = 0 }) => lockMs * 1_000)].filter((time) => time <= TIMER_MAX);
-  const quickest = roundUp(reactions[0] ?? UNKNOWN.quickest);
-  return { quickest, slowest: roundUp(Math.max(quickest, UNKNOWN.slowest, ...reactions, ...waits)) };
+  const quickest = roundToStep(reactions[0] ?? UNKNOWN.quickest);
+  return { quickest, slowest: roundToStep(Math.max(quickest, UNKNOWN.slowest, ...reactions, ...waits)) };
 }
 
 /** To 1, 1.5, 2, 3, 5 or 7 times a power of ten, so that a slightly different run gives the same storms. */
-function roundUp(time: Micros): Micros {
+function roundToStep(time: Micros): Micros {
   for (let unit = REACTION_MIN; ; unit *= 10) {
     const step = [1, 1.5, 2, 3, 5, 7].find((factor) => factor * unit >= time);
     if (step !== undefined) return step * unit;
