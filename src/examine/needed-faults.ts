@@ -16,6 +16,7 @@ import { failsWithout, type ControlOptions, type FailedScenario, type Necessity 
 
 /** The trials may simulate so many events together, if each is as large as the failed run. Their number stays within these bounds. */
 const TRIALS = { events: 1_000_000, min: 6, max: 60 };
+/** A fault may seem needed only because its removal moves other events. So the run without it gets this many more timings. */
 const OTHER_TIMINGS = 3;
 
 /** @returns the same result if the shrinker has judged its faults already, or if no further run can. */

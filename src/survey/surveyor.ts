@@ -23,6 +23,7 @@ const SUBJECTS_MAX = 64;
 /** The steps with which a process sets itself up lie within this time. */
 const BURST: Micros = 5_000_000;
 const DURATIONS_MAX = 12;
+/** Timers within these bounds may be timeouts, leases or periods, which the lengths of faults then follow. */
 const SHORTEST_MS = 100;
 const LONGEST_MS = 120_000;
 /** The timers that Node.js arms for every HTTP server and for idle connections. */

@@ -25,8 +25,11 @@ const LEADING_ROLES = ["leader", "primary", "master"];
 export const RECENT: Micros = 1_500_000;
 /** In a star of three nodes, the hub has twice the messages of the others. */
 const HUB_RATIO = 1.4;
+/** The centre of a star sends or receives nearly every message. */
 const CENTRE_SHARE = 0.9;
+/** Fewer messages show no pattern. */
 const MESSAGES_MIN = 4;
+/** Fewer acknowledgements may all come from one node by chance. */
 const ACKNOWLEDGEMENTS_MIN = 8;
 /** Without a leader, most acknowledgements come from another node than the one before. */
 const CHANGES_PER_ACKNOWLEDGEMENT_MAX = 0.15;

@@ -17,6 +17,7 @@ export interface LinearizabilityOptions {
   readonly without?: readonly Layer[];
 }
 
+/** The search is exponential at worst. After so many steps it gives no verdict. */
 const STEPS_MAX = 50_000_000;
 /** Steps for each partition in the first round; each further round allows four times as many. */
 const FIRST_ROUND = 4_096;

@@ -7,7 +7,9 @@ import type { Warning } from "../../results/warning-kinds.ts";
 
 /** A process that ran so long has recovered, as for Docker's supervisor. */
 export const STABLE: Micros = 10_000_000;
+/** The wait before a restart doubles from this time up to `DELAY_MAX`, as Docker's does. */
 const DELAY_FIRST: Micros = 100_000;
+/** The restarts that a node has left once the run limits them. */
 const LAST_RESTARTS = 2;
 const DELAY_MAX: Micros = 60_000_000;
 

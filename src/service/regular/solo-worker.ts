@@ -11,6 +11,7 @@ import { hasSucceeded } from "./success-log.ts";
 
 /** The writes of a single job show no leader. */
 const WRITES_MIN = 3;
+/** Nor do writes within a shorter time. */
 const SPAN_MIN: Micros = 1_000_000;
 
 /** A time in which one process kept making a write. */

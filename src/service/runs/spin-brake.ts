@@ -5,6 +5,7 @@ import { spinningView, type FailingLink } from "../calls/spinning.ts";
 import type { Steering } from "../../lab/run/extension.ts";
 
 const POLL: Micros = 1_000_000;
+/** The extra latency that slows a loop down. */
 const DELAY: Micros = 80_000;
 
 export function brakeSpinningClients({ cluster, readView }: Steering): void {

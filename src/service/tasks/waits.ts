@@ -7,6 +7,7 @@ type Open<Type> = { -readonly [Key in Exclude<keyof Type, keyof Origin>]?: Type[
 
 /** Shorter ones explain no hang, µs. */
 const WAIT_MIN = 1_000_000;
+/** A shorter hold explains no wait of another task. */
 const LEASE_MIN = 100_000;
 
 /** The long waits of a run: at an `await`, and for the connections of pools. A short one is forgotten when it ends. */

@@ -5,6 +5,7 @@ import type { FaultFacts, RunFacts } from "../facts.ts";
 import { textOf } from "../views/fields.ts";
 import { defineView } from "../views/views.ts";
 
+/** A shorter delay is within what a usual network does. */
 const MILD_DELAY: Micros = 100_000;
 
 /** A fault that has started. */

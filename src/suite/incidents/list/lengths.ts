@@ -27,7 +27,9 @@ const LIMITS = {
 const BREAKER_CALLS = 10;
 /** An election may split its vote twice. */
 const FAILOVERS = 3;
+/** Keeps the end of a fault off the round times at which timers fire. */
 const OFF_BEAT_US: Micros = 300_000;
+/** The longest timing of a row with varying lengths, as a multiple of its shortest. */
 const STRETCH = 1.5;
 
 export type Lengths = Readonly<Record<IncidentLength, Micros>>;
