@@ -38,6 +38,8 @@ const HANDS = {
   usual: { size: 5, chances: [0, 0.25, 0.25, 0.5] },
   ofCommands: { size: 4, chances: [0, 0, 0, 0.25] },
 };
+/** A usual episode lasts for about so many of the slowest reactions. */
+const REACTIONS_PER_EPISODE = 2;
 /** A recipe fits if the scenario permits all its faults in one of so many draws. */
 const FITTING_DRAWS = 6;
 /** The longest wait for a served write. The rule of recovery judges after 30 s, at the next failure of a client. */
@@ -63,7 +65,7 @@ interface Hands {
   readonly opening: number;
 }
 
-const hands = new WeakMap<Subject, Hands>();
+const fitting = new WeakMap<Subject, readonly Recipe[]>();
 
 function findCast({ template, survey, permit }: Subject): Cast | undefined {
   return survey?.cluster && new Cast(template.scenario, { ...survey, cluster: survey.cluster }, permit);
@@ -73,26 +75,32 @@ function findHand({ template: { scenario } }: Subject): (typeof HANDS)["usual"] 
   return scenario.nodes.some(({ command }) => command !== undefined) ? HANDS.ofCommands : HANDS.usual;
 }
 
-export function listHands(subject: Subject): Hands {
-  return hands.getOrInsertComputed(subject, () => {
+/** @param size  The recipes in one hand. */
+export function listHands(subject: Subject, size = findHand(subject).size): Hands {
+  const recipes = fitting.getOrInsertComputed(subject, () => {
     const cast = findCast(subject);
-    const recipes = CLUSTER_RECIPES.filter(
+    return CLUSTER_RECIPES.filter(
       (recipe) =>
         cast !== undefined &&
         (subject.isSearch || !recipe.isForSearch) &&
         recipe.fits?.(cast) !== false &&
         canWrite(subject, cast, recipe),
     );
-    const { size } = findHand(subject);
-    const all: Recipe[][] = [];
-    for (const recipe of buildDeck(recipes, ({ weight = 1 }) => weight)) {
-      const open = all.findLast(([first]) => first?.repeats === undefined);
-      if (recipe.repeats === undefined && open !== undefined && open.length < size) open.push(recipe);
-      else all.push([recipe]);
-    }
-    const opening = Math.max(0, ...recipes.map((recipe) => all.findIndex((hand) => hand.includes(recipe)) + 1));
-    return { all, recipes, opening };
   });
+  const all: Recipe[][] = [];
+  for (const recipe of buildDeck(recipes, ({ weight = 1 }) => weight)) {
+    const open = all.findLast(([first]) => first?.repeats === undefined);
+    if (recipe.repeats === undefined && open !== undefined && open.length < size) open.push(recipe);
+    else all.push([recipe]);
+  }
+  const opening = Math.max(0, ...recipes.map((recipe) => all.findIndex((hand) => hand.includes(recipe)) + 1));
+  return { all, recipes, opening };
+}
+
+/** A storm with a stated end has room for fewer recipes. The later ones of a full hand would never be played. */
+function findHandSize({ subject, from, to = Infinity, scale }: Draw): number {
+  const room = Math.floor((to - from) / (REACTIONS_PER_EPISODE * scale.slowest));
+  return Math.max(1, Math.min(findHand(subject).size, room));
 }
 
 function canWrite(subject: Subject, cast: Cast, recipe: Recipe): boolean {
@@ -130,7 +138,7 @@ function canWrite(subject: Subject, cast: Cast, recipe: Recipe): boolean {
 export function drawEpisodes(draw: Draw): Drawn {
   const { subject, rng, turn, offset, scale, list, branch } = draw;
   const cast = findCast(draw) as Cast;
-  const { all } = listHands(subject);
+  const { all, recipes: fit } = listHands(subject, findHandSize(draw));
   const hand = cycle(all, turn);
   const [first] = hand as [Recipe];
   const style = rng.open("episodes/style");
@@ -138,7 +146,7 @@ export function drawEpisodes(draw: Draw): Drawn {
   const chance = first.repeats === undefined ? pick(rng.open("episodes/complications"), findHand(subject).chances) : 0;
   const composer = new Composer(draw, cast, { mayRest: !isThorough, chance });
   const recipes = first.repeats === undefined ? [...hand] : Array<Recipe>(first.repeats(cast)).fill(first);
-  const mayLosePower = first.repeats === undefined && listHands(subject).recipes.includes(POWER_LOSS_OF_ALL);
+  const mayLosePower = first.repeats === undefined && fit.includes(POWER_LOSS_OF_ALL);
   const ordered = turn < all.length ? recipes : shuffle(style, recipes);
   if (mayLosePower && style.chance(CHANCES_PPM.lastPowerLoss)) ordered.push(POWER_LOSS_OF_ALL);
   for (const [i, recipe] of ordered.entries()) {

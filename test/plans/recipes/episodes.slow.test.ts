@@ -67,6 +67,15 @@ const listStarts = ({ result }: Trial) =>
     startedAt < 0 || (spec as { since?: string }).since === "start" ? [] : startedAt,
   );
 
+it("begins with each recipe in turn if a storm has room for only one", async () => {
+  const { search, names } = await openRecipes(
+    await load(cluster("MODE: hub", { rest: "plan: { window: [1s, 9s] }\nexplore: {}", workload: "until: 10s" })),
+  );
+  const firsts = [];
+  for (let seed = 1; seed <= 10; seed++) firsts.push((await search.draw(`${seed}`)).played?.[0]?.name ?? []);
+  expect(firsts.flat().slice(0, 3)).toEqual(names.slice(0, 3));
+});
+
 describe("the survey", () => {
   it.each([
     ["role", "MODE: hub", "observe: { role: 'now (\\w+)' }"],
