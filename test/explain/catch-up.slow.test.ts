@@ -35,8 +35,8 @@ workload:
       - { request: "GET /{key}", as: { read: "{key}", value: json.value } }
       - { request: "PUT /{key}", body: "{n}", as: { write: "{key}", value: "{n}" } }`;
 
-async function listSteps(greeting: string): Promise<string> {
-  const ran = await runStack(SCENARIO, { "store.cjs": createStore(greeting) });
+async function listSteps(store: string, scenario = SCENARIO): Promise<string> {
+  const ran = await runStack(scenario, { "store.cjs": store });
   expect(ran.outcome, ran.findings).toBe("violated");
   return explainCluster(ran)!
     .steps.map(({ text }) => text)
@@ -44,13 +44,21 @@ async function listSteps(greeting: string): Promise<string> {
 }
 
 it("names the messages that reach a node again, and lack the write that it has missed", async () => {
-  expect(await listSteps("{}")).toMatch(
+  expect(await listSteps(createStore("{}"))).toMatch(
     /acknowledges the write of (\d+) .* n2 is down.*\nn1 reaches n2 again with "POST \/hello" and "POST \/copy", but no message seems to bring it \1\./,
   );
 });
 
+it("names them too if the node ended after the write, and before its copy was due", async () => {
+  const lateCopy = 'setTimeout(() => send("copy", { [q.url]: body }).catch(() => (isAway = true)), 300), s.end();';
+  const store = createStore("{}").replace(/send\("copy".*?s\.end\(\)\);/, lateCopy);
+  const steps = await listSteps(store, SCENARIO.replace("until: 3s", "until: 2s").replace("at: 1s", "at: 2100ms"));
+  expect(steps).not.toContain("n2 is down");
+  expect(steps).toMatch(/n1 reaches n2 again with "POST \/hello", but no message seems to bring it \d+\./);
+});
+
 it("does not blame those messages if one has the write, and the node ignores it", async () => {
-  const steps = await listSteps("{ all: Object.entries(data) }");
+  const steps = await listSteps(createStore("{ all: Object.entries(data) }"));
   expect(steps).toContain("n2 is down");
   expect(steps).not.toContain("again");
 });

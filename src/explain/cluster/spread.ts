@@ -112,8 +112,10 @@ export function followWrite(
   const hasMissed = (node: string): boolean =>
     marks.some((mark) => mark.node === node && mark.fate !== "delivered" && !isInference(mark));
   const drop = marks.find(({ node, fate }) => node === reader.node && fate === "dropped");
-  const wasAway = drop !== undefined || down.includes(reader.node);
-  const since = Math.max(service.to.record, drop?.to.record ?? 0);
+  // A node may also end after the write, and before its copy was due.
+  const end = holders.has(reader.node) ? undefined : findLastEnd(reader.node, [service.to.record, last], run);
+  const wasAway = drop !== undefined || down.includes(reader.node) || end !== undefined;
+  const since = Math.max(service.to.record, drop?.to.record ?? end ?? 0);
   return {
     marks,
     text: describeSpread(marks, { service, down }),
@@ -136,6 +138,11 @@ function findCatchUp(
   const isFromHolder = ({ sent }: Transfer): boolean =>
     sent.id > Math.max(since, holders.get(sent.node)?.record ?? Infinity);
   return describeCatchUp(arrived.filter(isFromHolder), value, run);
+}
+
+function findLastEnd(node: string, [from, to]: readonly [RecordId, RecordId], run: ClusterRun): RecordId | undefined {
+  const ends = run.statesOf(node).filter((state) => isProcessRecord(state) && state.value === "down");
+  return ends.findLast(({ id }) => from < id && id < to)?.id;
 }
 
 function isDownDuring(node: string, { from, to }: Service, run: ClusterRun): boolean {
