@@ -1,5 +1,6 @@
 // The table of incidents, in the words that the console, the page and the summary of a CI job share. `run` and `explore` both use it.
 import { exitCodeOf } from "../lab/run/outcome.ts";
+import { advisesToSkip } from "./incidents/remedy.ts";
 import type { IncidentTable, RowChange, SuiteIncident, RunLink } from "../report/suite/suite-model.ts";
 import { runLine } from "../results/replay-line.ts";
 import {
@@ -172,19 +173,31 @@ function describeOnlyTiming(row: RowResult): string {
   return findState(row) === "known" ? KNOWN_WORDS.verdictText : describeOutcome(row).verdictText;
 }
 
+/** True if a row that applies to every system has the same failure. To leave the other row out would then cure nothing. */
+function failsUnderUsualFault(row: RowResult, { rows = [] }: Origin): boolean {
+  const nameFailure = ({ name, sameFailureAs }: RowResult): string => sameFailureAs ?? name;
+  return rows.some(
+    (other) =>
+      nameFailure(other) === nameFailure(row) && !other.isStorm && other.worst?.advice?.some(advisesToSkip) !== true,
+  );
+}
+
 export function describeRow(row: RowResult, origin: Origin): SuiteIncident {
   const { scenario, path, flags } = origin;
   const change = describeChange(row, scenario);
   const { title, target, worst, report, sameFailureAs } = row;
   const alike = origin.rows?.find(({ name }) => name === sameFailureAs);
   const findings = [row.change === "worse" ? undefined : row.culprit, row.stormOnBase].flatMap((text) => text ?? []);
+  const advice = failsUnderUsualFault(row, origin)
+    ? worst?.advice?.filter((text) => !advisesToSkip(text))
+    : worst?.advice;
   return {
     title,
     target,
     state: findState(row),
     verdictText: describeVerdict(row),
     reason: describeOutcome(row).reason,
-    advice: findings.length === 0 ? worst?.advice : [...findings, ...(worst?.advice ?? [])],
+    advice: findings.length === 0 ? advice : [...findings, ...(advice ?? [])],
     metrics: describeCost({ ...worst, ...(row.highest && { metrics: row.highest }) }),
     chart: worst?.chart,
     run: worst && { seed: worst.seed, command: runLine({ path, seed: worst.seed, ...flags }), report },

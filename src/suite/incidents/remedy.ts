@@ -23,6 +23,7 @@ const DEPLOYMENT_REMEDY =
   "If your deployments stop the old process before they start the new one, give the node `surge: false`. Otherwise let only the holder of a lease do this work.";
 const SPLIT_BRAIN_REMEDY =
   "Let a leader acknowledge a write only after a majority has stored it, or while it holds a lease that ends before a successor can be elected.";
+const LEAVE_OUT = "leave this row out";
 /** A 4xx, except those that say "not now": a timeout, a conflict, a lock and a rate limit. */
 const CLIENT_MISTAKE = /^4(?!08|09|23|25|29)\d\d\b/;
 
@@ -33,10 +34,12 @@ export function adviseOnIncident(incident: Incident, result: RunResult): string[
   const setting = librarySetting && findLibrary(result, target)?.settings[librarySetting];
   return [
     ...(text === undefined ? [] : [`Usual remedy: ${text}${setting === undefined ? "" : ` ${setting}`}`]),
-    ...(unless === undefined
-      ? []
-      : [`If ${unless}, leave this row out: incidents: { skip: [${JSON.stringify(name)}] }`]),
+    ...(unless === undefined ? [] : [`If ${unless}, ${LEAVE_OUT}: incidents: { skip: [${JSON.stringify(name)}] }`]),
   ];
+}
+
+export function advisesToSkip(advice: string): boolean {
+  return advice.includes(`, ${LEAVE_OUT}: `);
 }
 
 export function chooseRemedy(
