@@ -10,7 +10,7 @@ const JOB_CORES = 2;
 const NOTABLE_MS = 30_000;
 /** Further jobs must gain at least this share of the time, since each repeats the checkout and the installation. */
 const GAIN_MIN = 0.1;
-/** The timings from which the rows that have had none are estimated. */
+/** The rows from which those without a timing are estimated. The storms come first, and take far longer than other rows. */
 const SAMPLE_MIN = 3;
 
 type TimedRow = Pick<RowRun, "needed" | "outcomes" | "wallTimesMs">;
@@ -24,9 +24,10 @@ export interface Table {
   readonly planMs: number;
 }
 
-/** @returns `undefined` until every row has had a timing, or a few timings show their usual time. */
+/** @returns `undefined` until every row has had a timing, or a few rows show their usual time. */
 export function estimateTimeLeft(rows: readonly TimedRow[], workers: number): number | undefined {
-  if (!haveAllBegun(rows) && sum(rows.map(({ wallTimesMs }) => wallTimesMs.length)) < SAMPLE_MIN) return undefined;
+  if (!haveAllBegun(rows) && rows.filter(({ wallTimesMs }) => wallTimesMs.length > 0).length < SAMPLE_MIN)
+    return undefined;
   const times = listTimesLeft(rows);
   // The timings of one row follow each other.
   return Math.max(sum(times) / workers, ...times);

@@ -9,14 +9,15 @@ const row = (...seconds: number[]) => ({
 
 it("does not estimate from one timing, and does not extrapolate a slow first timing", () => {
   expect(estimateTimeLeft([row(1), row()], 1)).toBeUndefined();
+  expect(estimateTimeLeft([row(9, 9, 9), row(), row()], 1)).toBeUndefined();
   expect(estimateTimeLeft([row(20), row(1), row(1)], 1)).toBe(21_000);
   expect(estimateTimeLeft([row(20, 2)], 4)).toBe(12_000);
 });
 
-it("estimates the rows that have had no timing from a few timings of others, but does not announce that", () => {
-  const rows = [row(20, 2, 2), row(), row()];
-  expect(estimateTimeLeft(rows, 1)).toBe((5 + 8 + 8) * 2_000);
-  expect(describeEstimate({ rows, weights: [1, 1, 1], workers: 1, planMs: 0 })).toBeUndefined();
+it("estimates the rows that have had no timing from a few other rows, but does not announce that", () => {
+  const rows = [row(20, 2, 2), row(2), row(2), row()];
+  expect(estimateTimeLeft(rows, 1)).toBe((5 + 7 + 7 + 8) * 2_000);
+  expect(describeEstimate({ rows, weights: [1, 1, 1, 1], workers: 1, planMs: 0 })).toBeUndefined();
 });
 
 const table = (seconds: number[]) => ({
