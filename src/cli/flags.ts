@@ -265,7 +265,7 @@ export const SHELL = table({
     ...REPEATABLE,
     alias: "c",
     takes: "<line>",
-    describe: "run this line without a terminal; may be repeated",
+    describe: "run this line without a terminal, as JavaScript on a Node.js node; may be repeated",
   },
   core: text("<file>", "write a core file of the node's program, for gdb"),
   seed: RUN_SEED,

@@ -203,9 +203,10 @@ export function adviseOnUpdate({
   }
   const command = commandLine(`run ${shellWord(path)} --update`);
   if (rows.some(isUnfinished) || causes.some(({ blame }) => blame?.borrowed !== undefined)) return [];
+  const failures = rows.some(({ verdict }) => verdict === "failed") ? " with their failures" : "";
   if (accepted === "")
     return rows.some(({ cost, failedAt, worst }) => cost !== undefined || (failedAt !== undefined && worst?.failureIds))
-      ? [`To accept these results, and fail when they get worse: ${command}`]
+      ? [`To accept these results${failures}, and fail when they get worse: ${command}`]
       : [];
   const hasChanged = notices.length > 0 || rows.some(({ change = "same", warnings }) => change !== "same" || warnings);
   return hasChanged ? [`To accept these changes: ${command}`] : [];
