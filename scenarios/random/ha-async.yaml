@@ -54,6 +54,7 @@ plan:
         { latency: { logNormal: null, uniform: { min: 1ms, max: 15ms } } },
         { latency: { logNormal: null, constant: 10ms } },
       ]
+    disk: [null, { model: posix }]
     plan.kinds:
       - null
       - null
