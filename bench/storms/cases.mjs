@@ -46,7 +46,11 @@ export const SYSTEMS = {
   shards: own("shards"),
   cache: own("cache"),
   minilog: borrow("minilog"),
-  "minilog-group": borrow("minilog-group", { finally: [{ run: "./audit.mjs", wait: "5s", within: "40s" }] }),
+  "minilog-group": borrow("minilog-group", {
+    finally: [{ run: "./audit.mjs", wait: "5s", within: "40s" }],
+    // A paused worker cannot print that it has lost its partitions, so no program could keep its rule of one owner.
+    explore: { without: ["pauses"] },
+  }),
   raft: raft(3),
   "raft-of-five": raft(5),
 };
