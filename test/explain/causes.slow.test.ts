@@ -252,3 +252,14 @@ setInterval(() => { try { assert(Date.now() - began < 3000 || ${condition}, "all
     );
   });
 });
+
+it("shows the entry that two nodes own first, although their values are equal", async () => {
+  const { result } = await explain(
+    `nodes: [{ name: w, count: 2, run: ./a.mjs, env: { ID: "{id}" }, observe: { "owns>{part}=yes": "^takes (?<part>.+)" } }]
+checks: [{ at-most-one: { owns: "yes" } }]
+duration: 3s`,
+    `console.log("takes", process.env.ID);
+setInterval(() => console.log("takes shared"), 1000);`,
+  );
+  expect(result.account!.beliefs!.rows[0]).toMatchObject({ name: "owns>shared", values: ["yes", "yes"] });
+});

@@ -88,8 +88,12 @@ function listRows({ result, trace, account }: FailedRun, facts: readonly CodeFac
     [...values.values()].some((value) => (value ?? OBJECT_TEXT) !== OBJECT_TEXT);
   const named = [...new Set(facts.flatMap(({ path }) => path ?? []))];
   const ofStates = read(states, Object.keys(states.paths));
+  // Two owners of one entry have equal values.
+  const isBroken = ({ name }: Row): boolean =>
+    ofStates.length === 1 || (changed?.kind === "state" && changed.key === name && violation.message.includes(name));
   return [
-    ...(ofStates.length > 1 ? ofStates.filter(differs) : ofStates),
+    ...ofStates.filter(isBroken),
+    ...ofStates.filter((row) => !isBroken(row) && differs(row)),
     ...read(variables, ofValue)
       .filter((row) => differs(row) && row.values.values().some((value) => String(value) === lost))
       .slice(0, 1),
