@@ -38,6 +38,21 @@ function raft(count) {
   return { ...borrow("raft", { nodes }), edits: RAFT_ASSERTIONS };
 }
 
+/**
+ * Its rule of one owner reads what the workers print. So a worker must print the end of its lease also while a poll hangs, and gets no
+ * pause, in which it can print nothing.
+ */
+function group() {
+  const keys = { finally: [{ run: "./audit.mjs", wait: "5s", within: "40s" }], explore: { without: ["pauses"] } };
+  const revoke = 'logger.info({ partition, position }, "partition revoked")';
+  const watch = `const watch = setInterval(() => owned() || (clearInterval(watch), ${revoke}), 500);`;
+  const edits = [
+    { file: "sdk/consumer.ts", from: `${revoke};`, to: `clearInterval(watch);\n    ${revoke};` },
+    { file: "sdk/consumer.ts", from: "while (owned()) {", to: `${watch}\n    while (owned()) {` },
+  ];
+  return { ...borrow("minilog-group", keys), edits };
+}
+
 export const SYSTEMS = {
   chain: own("chain"),
   quorum: own("quorum"),
@@ -46,11 +61,7 @@ export const SYSTEMS = {
   shards: own("shards"),
   cache: own("cache"),
   minilog: borrow("minilog"),
-  "minilog-group": borrow("minilog-group", {
-    finally: [{ run: "./audit.mjs", wait: "5s", within: "40s" }],
-    // A paused worker cannot print that it has lost its partitions, so no program could keep its rule of one owner.
-    explore: { without: ["pauses"] },
-  }),
+  "minilog-group": group(),
   raft: raft(3),
   "raft-of-five": raft(5),
 };
