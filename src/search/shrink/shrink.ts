@@ -1,5 +1,6 @@
 // Reduces a failing scenario in the stages of `SHRINK_STAGES`, for as long as it fails in the same way. The progress is plain data, so
 // shrinking can take turns with a search. The first stage decides which faults the failure needs, which a finding stores as `found.needs`.
+import { isDeepStrictEqual } from "node:util";
 import type { ScenarioInput } from "../../lab/scenario/model.ts";
 import { hashText } from "../../data/hash.ts";
 import { isRepetition, withoutFaults, type Reducer } from "./candidates.ts";
@@ -261,8 +262,9 @@ class Shrinker implements Reducer {
   /** Tries a candidate that lacks some faults, and keeps what its run shows about those. */
   async #tryFewer(candidate: ScenarioInput, what: string, options: TrialOptions = {}): Promise<boolean> {
     const hash = hashCandidate(candidate);
-    if (this.#refused.has(hash)) return false;
     const trial = describeLostTrial(this.best.faults ?? [], candidate.faults ?? []);
+    // A candidate that has run for another purpose, such as the one without faults, is still evidence. It counts once.
+    if (this.#refused.has(hash) && this.#lost.some((lost) => isDeepStrictEqual(lost, trial))) return false;
     const isKept = await this.#tryChanged(candidate, what, options);
     // The earlier trials of a storm had other times, and say nothing about this run.
     if (isKept && this.#options.isTimed === true) this.#lost = [];

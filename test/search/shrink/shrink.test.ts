@@ -159,3 +159,20 @@ describe("the file of a shrunk scenario", () => {
     expect(long).toMatch(/^[a-z0-9][a-z0-9-]{0,62}[a-z0-9]$/);
   });
 });
+
+it("takes an earlier run without faults as evidence for the last fault, and counts it once", async () => {
+  const input: ScenarioInput = {
+    name: "one",
+    nodes: [{ name: "api", program: "http-stub" }],
+    faults: [{ id: "end", kind: "kill", node: "api", at: "100ms" }],
+    duration: "2s",
+  };
+  const target = { fingerprint: "lost", time: 2_000_000 };
+  const attempt = ({ faults = [] }: ScenarioInput) => Promise.resolve(faults.length > 0 ? target : ("passes" as const));
+  const first = await shrink({ input, target, attempt, goal: "cause" });
+  for (const lost of [[], first.progress.lost]) {
+    const progress = { ...first.progress, finished: [], lost };
+    const again = await shrink({ input: first.input, target, attempt, goal: "cause", progress });
+    expect(again).toMatchObject({ needs: ["end"], runsWithout: { end: 1 }, runs: first.runs });
+  }
+});
