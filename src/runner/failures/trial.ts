@@ -19,8 +19,6 @@ export interface Trial extends FinishedRun {
   readonly family?: SearchFamily;
   /** True for a failed run in the search of a cluster. */
   readonly isOfCluster?: boolean;
-  /** Of a failed run: further runs that broke other rules, such as the one in which the cluster stayed stuck. */
-  readonly sequels?: readonly Pick<Trial, "result" | "trace" | "written" | "family">[];
   /** Of the timing of an incident: its outcome, under the incident's id. */
   readonly incidents?: Readonly<Record<string, IncidentOutcome>>;
   /** Set if the run was made again with the clients as they are written, since changed ones fail in any order: that failure. */

@@ -56,17 +56,7 @@ interface Judging {
   readonly known?: SeenFailures | undefined;
 }
 
-export async function judgeSeed(trial: Trial, judging: Judging): Promise<JudgedSeed> {
-  const own = await judgeTrial(trial, judging);
-  const failed = [...own.failed];
-  const isNew = ({ failure }: FailedRun): boolean =>
-    failed.every((other) => other.failure.fingerprint !== failure.fingerprint);
-  for (const sequel of trial.sequels ?? [])
-    failed.push(...(await judgeTrial({ ...trial, ...sequel }, judging)).failed.filter(isNew));
-  return { ...own, failed };
-}
-
-async function judgeTrial(trial: Trial, { judge, rerun, known }: Judging): Promise<JudgedSeed> {
+export async function judgeSeed(trial: Trial, { judge, rerun, known }: Judging): Promise<JudgedSeed> {
   let confirmation: Required<FinishedRun> | undefined;
   const confirm: Rerun = async (loaded) => (confirmation = await rerun(loaded));
   let judgement = trial.judgement ?? (await judge.judge(trial, confirm));
