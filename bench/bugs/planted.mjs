@@ -34,7 +34,7 @@ const CLUSTERS = {
 /** The clusters of test/clusters/several. Each bug must give one finding, although one of them fails almost every run. */
 const SEVERAL = {
   "three-rules": { runs: 16, bugs: [/epoch of a node went back/, /no slot is free/, /read|write/i] },
-  "one-rule": { runs: 6, bugs: [/with partitions/, /with a power loss/] },
+  "one-rule": { runs: 16, bugs: [/with partitions/, /with a power loss/] },
   "two-crashes": { runs: 16, bugs: [/a peer has timed out/, /no slot is free/, /negative interval/] },
   stuck: { runs: 8, bugs: [/epoch of a node went back/, /majority-serves/] },
 };
