@@ -2,12 +2,12 @@
 import { predictSeconds } from "./batches.mjs";
 import { listChangedEntries } from "./changes.mjs";
 
-/** A gate may take 20 minutes. It is planned for 18, since times vary and some are estimates. */
-export const BUDGET_SECONDS = 1_080;
+/** A gate may take 20 minutes. It is planned for about 16, since a slower machine needs a fifth more than these times. */
+export const BUDGET_SECONDS = 980;
 /** So many gates in turn run every entry. */
 export const GATES_MAX = 20;
 /** Of the time beside the entries that always run, a slice leaves at least this share to the changes. */
-const CHANGES_SHARE_MIN = 0.25;
+const CHANGES_SHARE_MIN = 0.15;
 const SLICE_STEP_SECONDS = 10;
 
 /** The entries that take turns, in the order of their names, from `next` on and then from the start. */
