@@ -38,7 +38,10 @@ it("leader-exists says that connections had no time to recover", async () => {
   ]);
 });
 
-it("lock-ownership names a lock that Redis has loaded from its disk", async () => {
+it.each([
+  ["its log", { appendonly: "yes", appendfsync: "always" }, "crash"],
+  ["the snapshot of its defaults", {}, "stop"],
+])("lock-ownership names a lock that Redis has loaded from %s", async (_, config, kind) => {
   const app = defineProgram("app", async (env) => {
     await new RedisLock({ ...env, redis: redisOf(env, "redis") }).acquire("job", { ttlMs: 3000 });
   });
@@ -46,9 +49,9 @@ it("lock-ownership names a lock that Redis has loaded from its disk", async () =
     name: "reloaded",
     nodes: [
       { name: "app", program: app },
-      { name: "redis", program: "redis", config: { appendonly: "yes", appendfsync: "always" } },
+      { name: "redis", program: "redis", config },
     ],
-    faults: [{ kind: "crash", node: "redis", at: "200ms", for: "100ms" }],
+    faults: [{ kind, node: "redis", at: "200ms", for: "100ms" }],
     duration: "5s",
   };
   expect((await findVerdict(scenario, "lock-ownership"))?.unchecked).toEqual([

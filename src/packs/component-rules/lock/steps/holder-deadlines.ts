@@ -21,6 +21,7 @@ export class HolderDeadlines implements TraceListener {
     "point:lock.extend",
     "point:lock.release",
     "point:lock.apply",
+    "point:redis.save",
     "state:lock>*",
     "state:process",
   ];
@@ -32,6 +33,8 @@ export class HolderDeadlines implements TraceListener {
   readonly #renewals = new Map<string, { readonly server: string; readonly time: Micros; readonly ttlMs: number }>();
   /** The server of each lock that it may have loaded from its disk, by key and token. */
   readonly #reloaded = new Map<string, string>();
+  /** The servers that have written a snapshot. */
+  readonly #saved = new Set<string>();
   #applied = 0;
 
   constructor(context: CheckerContext) {
@@ -42,7 +45,8 @@ export class HolderDeadlines implements TraceListener {
   }
 
   on(record: TraceRecord): void {
-    if (record.kind === "point") this.#onServer(record);
+    if (record.kind === "point" && record.name === "redis.save") this.#saved.add(record.node);
+    else if (record.kind === "point") this.#onServer(record);
     else if (record.kind === "state" && record.value === "held") this.#onHeld(record);
     else if (record.kind === "state" && record.key === "process" && record.value === "down") this.#forget(record.node);
   }
@@ -50,7 +54,7 @@ export class HolderDeadlines implements TraceListener {
   /** A Redis that loads a lock from its disk no longer knows that it is one, and extends it without a record. */
   #forget(node: string): void {
     const config = this.#context.run.nodes.find(({ id }) => id === node)?.config;
-    const isPersistent = configEntry(config, "appendonly") === "yes" || Boolean(configEntry(config, "save"));
+    const isPersistent = configEntry(config, "appendonly") === "yes" || this.#saved.has(node);
     if (!isPersistent) return;
     for (const [grant, { server }] of this.#renewals) {
       if (server !== node) continue;
